@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -25,6 +26,8 @@ type liveMigration struct {
 	kafka     *Application
 	state     ApplicationState
 	clusterIP string
+	// beforeCutover is called once the members follow.
+	beforeCutover func(context.Context)
 }
 
 func startLiveMigration(ctx context.Context, layout, flags string, workload treemodel.Options) *liveMigration {
@@ -96,7 +99,35 @@ func (m *liveMigration) cutOver(ctx context.Context) time.Duration {
 	m.follow(ctx, output, "Next steps:")
 	m.proceed(ctx, v1alpha1.ReasonFollowing)
 	m.expectRecords(ctx, m.memberAddresses()...)
+	if m.beforeCutover != nil {
+		m.beforeCutover(ctx)
+	}
 	return m.pause(ctx, func() { m.proceed(ctx, v1alpha1.ReasonSourceRunning) })
+}
+
+// expectBlockedCutover lets the source's servers connect only to one another. The members keep following them.
+func (m *liveMigration) expectBlockedCutover(ctx context.Context) {
+	GinkgoHelper()
+	egress := func(rules string) {
+		m.kubectlWith(ctx, "", "", "patch", "networkpolicy/old", "--type=merge", "-p", `{"spec":{"egress":`+rules+`}}`)
+	}
+	generated := m.kubectlWith(ctx, "", "", "get", "networkpolicy/zk-migration-egress", "-o", "jsonpath={.spec.egress}")
+	setGenerated := func(rules string) {
+		m.kubectlWith(ctx, "", "", "patch", "networkpolicy/zk-migration-egress", "--type=merge", "-p", `{"spec":{"egress":`+rules+`}}`)
+	}
+	Expect(m.kubectlWith(ctx, "", "", "get", "networkpolicies", "-o", "yaml")).NotTo(ContainSubstring("statefulset.kubernetes.io"), "labels that Cilium ignores")
+	egress(`[{"to":[{"podSelector":{"matchLabels":{"app.kubernetes.io/instance":"old"}}}]},{"ports":[{"port":53,"protocol":"UDP"}]}]`)
+	setGenerated("null")
+	Await(ctx, time.Minute, "the policy applies", func(ctx context.Context) error {
+		if _, err := cluster.Exec(ctx, m.Namespace, "old-0", serverContainer, nil, "timeout", "2", "bash", "-c", ": </dev/tcp/"+m.Host(0)+"/3888"); err == nil {
+			return errors.New("old-0 can still connect")
+		}
+		return nil
+	})
+	Expect(m.rejected(ctx, "--run --yes")).To(MatchRegexp(`old-\d cannot connect to zk-0`))
+	m.kubectl(ctx, "kubectl get statefulset old")
+	egress("[{}]")
+	setGenerated(generated)
 }
 
 // rollBack returns the votes to the source, and deletes the ensemble.
@@ -140,13 +171,16 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		}
 
 		By("cutting over and rolling back")
+		m.beforeCutover = m.expectBlockedCutover
 		m.cutOver(ctx)
+		m.beforeCutover = nil
 		m.expectNoLoss(ctx, m.memberAddresses()...)
 		m.rollBack(ctx)
 
 		By("migrating again")
 		m.cutOver(ctx)
 		m.complete(ctx)
+		Expect(m.printed).To(Not(ContainSubstring("Not all connections")))
 		Expect(kills).To(Equal(6), "two starts, two cutovers, the rollback and the completion")
 		m.afterCommand = nil
 
@@ -175,6 +209,7 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
 		m := startMigrationWithHostNames(ctx, staticBitnami)
 		kills := m.killAfterEachStep(ctx, "--run")
+		Expect(m.printed).To(And(ContainSubstring("DNS resolves host aliases"), Not(ContainSubstring("were not tried"))))
 		m.AwaitReady(ctx)
 		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
 		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)

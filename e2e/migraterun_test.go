@@ -106,6 +106,7 @@ func (m *migration) killAfter(ctx context.Context, mode string, changes int) str
 	lines := bufio.NewScanner(got(command.StderrPipe()))
 	must(command.Start())
 	for lines.Scan() {
+		m.printed += lines.Text() + "\n"
 		if strings.HasPrefix(lines.Text(), "Done: ") {
 			changes--
 		}

@@ -29,12 +29,13 @@ type migrationCluster struct {
 	*fakeSource
 	api client.Client // bypasses the interruptions
 
-	aliases      bool // the operator provides host aliases
-	staleDNS     bool // the host names keep the Pods' addresses
-	lookupsFail  bool // exec fails for getent
-	membersFail  bool // no member runs
-	sourceIsKept bool // the source's operator runs
-	writesLeft   int  // until the plugin is killed; negative for no limit
+	aliases       bool // the operator provides host aliases
+	staleDNS      bool // the host names keep the Pods' addresses
+	ignoresSlices bool // DNS does not resolve the trial alias
+	lookupsFail   bool // exec fails for getent
+	membersFail   bool // no member runs
+	sourceIsKept  bool // the source's operator runs
+	writesLeft    int  // until the plugin is killed; negative for no limit
 
 	set        *appsv1.StatefulSet
 	sourcePods []corev1.Pod
@@ -210,7 +211,9 @@ func (m *migrationCluster) Exec(ctx context.Context, pod client.ObjectKey, conta
 		return io.ErrUnexpectedEOF
 	}
 	address := podAddress
-	if m.active && !m.staleDNS {
+	if strings.Contains(command[4], trialService) {
+		address = map[bool]string{false: trialAddress}[m.ignoresSlices]
+	} else if m.active && !m.staleDNS {
 		address = hostalias.Addresses(aliasSlice())[strings.TrimSuffix(command[4], ".old-headless.default.svc")]
 	}
 	_, err := fmt.Fprintf(out, "%s   STREAM %s\n%[1]s   DGRAM  \n", address, command[4])
@@ -228,6 +231,17 @@ func (m *migrationCluster) Logs(ctx context.Context, pod client.ObjectKey, optio
 	return m.pods.Logs(ctx, pod, options)
 }
 
+const trialService, trialAddress = "zk-alias-trial", "192.0.2.99"
+
+// Get returns the trial alias while its Service exists.
+func (c interrupted) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+	if slice, is := o.(*discoveryv1.EndpointSlice); is && key.Name == hostalias.SliceName(trialService) && c.m.aliases && c.m.find(trialService, &corev1.Service{}) {
+		slice.Endpoints = []discoveryv1.Endpoint{{Hostname: new(hostalias.TrialHost), Addresses: []string{trialAddress}}}
+		return nil
+	}
+	return c.Client.Get(ctx, key, o, options...)
+}
+
 var errKilled = errors.New("the plugin was killed")
 
 // interrupted is the plugin's client. It rejects all writes after a number of them.
@@ -237,7 +251,7 @@ type interrupted struct {
 }
 
 func (c interrupted) write(o client.Object, do func() error) error {
-	if o.GetGenerateName() != "" { // a copy always creates its temporary Pods again
+	if o.GetGenerateName() != "" || o.GetName() == trialService { // each run creates these temporary objects again
 		return do()
 	}
 	if c.m.writesLeft == 0 {

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,8 @@ type fakeSource struct {
 	root string
 	// onExec may replace the output of a script.
 	onExec func(script string, output []byte) []byte
+	// dial may return the result of a connection from a Pod, instead of that in a working network.
+	dial func(pod, target string) string
 }
 
 func (s *fakeSource) write(name, text string) {
@@ -106,6 +109,10 @@ func (d *fixture) startSource() *fakeSource {
 
 // Exec implements kube.Executor.
 func (s *fakeSource) Exec(ctx context.Context, key client.ObjectKey, container string, command []string, out io.Writer) error {
+	if strings.Contains(command[2], "/dev/tcp/") {
+		s.printConnections(key.Name, command[4:], out)
+		return nil
+	}
 	pod := &corev1.Pod{}
 	if err := s.Get(ctx, key, pod); err != nil || container == "sidecar" {
 		return errors.Join(err, errors.New("sh: executable file not found"))
@@ -124,6 +131,17 @@ func (s *fakeSource) Exec(ctx context.Context, key client.ObjectKey, container s
 	}
 	_, copyErr := io.Copy(out, bytes.NewReader(output))
 	return errors.Join(err, copyErr)
+}
+
+// printConnections prints what the script for connections would. Only a leader would listen on its quorum port.
+func (s *fakeSource) printConnections(pod string, targets []string, out io.Writer) {
+	for _, target := range targets {
+		result := map[bool]string{true: "open", false: "refused"}[strings.HasSuffix(target, ":3888")]
+		if s.dial != nil {
+			result = cmp.Or(s.dial(pod, target), result)
+		}
+		fmt.Fprintln(out, target, result)
+	}
 }
 
 const podAddress = "192.0.2.1"
@@ -163,7 +181,7 @@ func (s *fakeSource) execute(printed result, containing string) {
 		s.Fatalf("%d commands contain %s:\n%s", len(lines), containing, printed.err)
 	}
 	if flags, isPlugin := strings.CutPrefix(lines[0], "  kubectl zk migrate zk --from statefulset/old "); isPlugin {
-		s.migrate(flags+" --skip-comparison", exitOK, "Done: ") // the plugin is not on kubectl's PATH, and the fake servers have no tree
+		s.migrate(flags+" --skip-comparison --skip-network-check", exitOK, "Done: ") // the plugin is not on kubectl's PATH, and the fake servers have no tree
 		return
 	}
 	bash := exec.CommandContext(s.Context(), "bash", "-c", strings.Replace(lines[0], "--timeout=15m", "--timeout=1m", 1))

@@ -44,9 +44,9 @@ type Executor struct {
 	Environment
 	state.Request
 
-	written              map[string]bool
-	comparedAt, cachedAt time.Time
-	namesVerified        bool
+	written                   map[string]bool
+	comparedAt, cachedAt      time.Time
+	namesVerified, aliasTried bool
 }
 
 // NewExecutor returns the executor for one run.
@@ -64,6 +64,8 @@ func (x *Executor) Do(ctx context.Context, snap *state.Snapshot, tasks ...action
 		action.AwaitSource:             func() error { return x.awaitSource(ctx) },
 		action.BackUp:                  func() error { return x.backUp(ctx, snap) },
 		action.CheckClients:            func() error { return x.checkClients(ctx, snap) },
+		action.CheckConnections:        func() error { return x.checkConnections(ctx, snap) },
+		action.TryAlias:                func() error { return x.tryAlias(ctx, snap) },
 		action.CheckEgress:             func() error { return traffic.CheckEgress(snap) },
 		action.CheckSourceUnused:       func() error { return plan.CheckSourceUnused(snap) },
 		action.CompareSource:           func() error { return x.compareSource(ctx, snap) },

@@ -29,6 +29,12 @@ const (
 	// DefaultPorts keeps the members' own port numbers.
 	DefaultPorts = "2181=client,2281=client-tls"
 
+	// AnnotationTrial asks for only [TrialHost], with an address that is reserved for documentation. It shows whether
+	// the cluster's DNS can serve aliases, even before the ensemble has data.
+	AnnotationTrial = "zkensemble.dev/alias-trial"
+	// TrialHost is the name that [AnnotationTrial] asks for.
+	TrialHost = "trial"
+
 	// AnnotationSwitched holds the time at which the plugin last changed the selector, in RFC 3339.
 	AnnotationSwitched = "zkensemble.dev/migration-switched"
 	// CacheLifetime covers the 30 seconds for which the cluster DNS keeps an address, and those of a JVM after it.

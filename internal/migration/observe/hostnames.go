@@ -33,15 +33,24 @@ func (c *Cluster) CheckResolution(ctx context.Context, snap *state.Snapshot, wan
 		if len(members) == 0 {
 			return fmt.Errorf("%w: no member is ready to resolve %s; see %s", ErrNoLookup, name, snap.Kubectl("zk", "why", snap.Name))
 		}
-		var out strings.Builder
-		if err := c.Commands.Exec(ctx, client.ObjectKeyFromObject(&members[0]), workload.ServerContainer, shell(resolveHost, name), &out); err != nil {
-			return fmt.Errorf("%w: resolve %s with getent in %s: %w", ErrNoLookup, name, members[0].Name, err)
+		if err := c.CheckName(ctx, members[0].Name, name, want[host]); errors.Is(err, ErrWrongAddress) {
+			return fmt.Errorf("%w. Check that the operator and the cluster DNS run, and see the EndpointSlices of service/%s", err, snap.Saved.Headless)
+		} else if err != nil {
+			return err
 		}
-		for line := range strings.SplitSeq(strings.TrimSpace(out.String()), "\n") {
-			if address, _, _ := strings.Cut(line, " "); !slices.Contains(want[host], address) {
-				return fmt.Errorf("%w: %s resolves to %s instead of %s. Check that the operator and the cluster DNS run, and see the EndpointSlices of service/%s",
-					ErrWrongAddress, name, cmp.Or(format.Printable(address), "nothing"), want[host][0], snap.Saved.Headless)
-			}
+	}
+	return nil
+}
+
+// CheckName fails unless a member resolves a name only to the wanted addresses.
+func (c *Cluster) CheckName(ctx context.Context, member, name string, want []string) error {
+	var out strings.Builder
+	if err := c.Commands.Exec(ctx, client.ObjectKey{Namespace: c.Namespace, Name: member}, workload.ServerContainer, shell(resolveHost, name), &out); err != nil {
+		return fmt.Errorf("%w: resolve %s with getent in %s: %w", ErrNoLookup, name, member, err)
+	}
+	for line := range strings.SplitSeq(strings.TrimSpace(out.String()), "\n") {
+		if address, _, _ := strings.Cut(line, " "); !slices.Contains(want, address) {
+			return fmt.Errorf("%w: %s resolves to %s instead of %s", ErrWrongAddress, name, cmp.Or(format.Printable(address), "nothing"), want[0])
 		}
 	}
 	return nil

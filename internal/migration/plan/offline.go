@@ -38,7 +38,7 @@ func offlineProgress(snap *state.Snapshot) Report {
 	default:
 		stop.Inform = []action.Task{action.RehearseCopy}
 		stop.Question = "This stops the source. ZooKeeper is unavailable until the data is copied, and all sessions expire."
-		stop.Check = []action.Task{action.CheckEgress, action.CompareSourceIfReadable}
+		stop.Check = []action.Task{action.CheckEgress, action.TryAlias, action.CompareSourceIfReadable}
 		r.Problems = preflight.StopProblems(snap)
 		r.Next = slices.Concat(
 			[]Step{{Text: "Verify the source's files, and estimate the downtime:", Commands: []string{snap.Migrate("--copy", "--dry-run")}, rehearsal: true}, suspendManagers(snap)},

@@ -24,6 +24,7 @@ type Request struct {
 
 	Offline, DryRun, Yes                                          bool
 	EnforceACLs, SkipComparison, DisconnectClients, DiscardWrites bool
+	SkipNetworkCheck                                              bool
 	Timeout                                                       time.Duration
 }
 

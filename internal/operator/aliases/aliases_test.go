@@ -237,3 +237,18 @@ func TestBadRequestIsReportedAndKeepsTheAliases(t *testing.T) {
 		h.await("inactive " + threeHosts)
 	}
 }
+
+func TestATrialAliasNeedsNoClientService(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	require.NoError(t, h.Delete(t.Context(), h.clients))
+	h.change(h.headless, func() {
+		h.headless.Annotations[hostalias.AnnotationTrial], h.headless.Spec.Selector = "true", hostalias.Selector("zk")
+	})
+	require.NoError(t, poll.Until(t.Context(), 20*time.Millisecond, time.Minute, func(context.Context) error {
+		if routes, addresses := h.routes(); addresses[hostalias.TrialHost] == "" || !strings.HasSuffix(routes, " active") {
+			return fmt.Errorf("the routes are %q with %v", routes, addresses)
+		}
+		return nil
+	}))
+}

@@ -14,6 +14,7 @@ import (
 	discoveryv1ac "k8s.io/client-go/applyconfigurations/discovery/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
 )
@@ -92,4 +93,18 @@ func (s *aliasSet) slice(addresses []string) *discoveryv1ac.EndpointSliceApplyCo
 			WithConditions(discoveryv1ac.EndpointConditions().WithReady(active).WithServing(active)))
 	}
 	return slice
+}
+
+// trialSlice returns the EndpointSlice for [hostalias.AnnotationTrial].
+func trialSlice(headless *corev1.Service) *discoveryv1ac.EndpointSliceApplyConfiguration {
+	const port = "client"
+	set := aliasSet{headless: headless, Request: hostalias.Request{
+		Ensemble: headless.Labels[hostalias.Label], Hosts: []string{hostalias.TrialHost}, Ports: map[int32]string{v1alpha1.ClientPort: port},
+	}}
+	family, address := corev1.IPv4Protocol, "192.0.2.1"
+	if slices.Index(headless.Spec.IPFamilies, corev1.IPv6Protocol) == 0 {
+		family, address = corev1.IPv6Protocol, "2001:db8::1"
+	}
+	set.clients.Spec = corev1.ServiceSpec{IPFamilies: []corev1.IPFamily{family}, Ports: []corev1.ServicePort{{Name: port}}}
+	return set.slice([]string{address})
 }

@@ -51,6 +51,10 @@ func (r *reconciler) publish(ctx context.Context, headless *corev1.Service) erro
 	if _, err := r.FindLive(ctx, key, members); err != nil || archiver.IsKeptByAnother(members, r.operator) {
 		return err
 	}
+	if headless.Annotations[hostalias.AnnotationTrial] != "" {
+		slice := trialSlice(headless)
+		return r.write(ctx, headless, *slice.Name, &discoveryv1.EndpointSlice{}, slice)
+	}
 	request, err := hostalias.Parse(headless)
 	if err != nil {
 		return err

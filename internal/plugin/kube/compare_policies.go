@@ -3,11 +3,9 @@ package kube
 import (
 	"context"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/policylabels"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
 )
 
@@ -58,7 +57,7 @@ func (j *comparisonJob) policies(existing []networkingv1.NetworkPolicy) (added [
 		}})
 	}
 	for _, server := range j.servers {
-		shared, ports := sharedLabels(server.pod), []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(server.port))}}
+		shared, ports := policylabels.Shared(server.pod.Labels), []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(server.port))}}
 		if owner := isolatedBy(existing, server.pod, networkingv1.PolicyTypeIngress); owner != nil {
 			isolated := owner.Spec.PodSelector
 			isolated.MatchLabels = labels.Merge(isolated.MatchLabels, shared)
@@ -87,13 +86,4 @@ func isolatedBy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod, directio
 		}
 	}
 	return nil
-}
-
-// sharedLabels omits the labels that differ between the Pods of a StatefulSet. Cilium ignores those in policies.
-func sharedLabels(pod *corev1.Pod) map[string]string {
-	shared := maps.Clone(pod.Labels)
-	for _, key := range []string{appsv1.StatefulSetPodNameLabel, appsv1.PodIndexLabel, appsv1.StatefulSetRevisionLabel, corev1.LabelTopologyZone, corev1.LabelTopologyRegion} {
-		delete(shared, key)
-	}
-	return shared
 }

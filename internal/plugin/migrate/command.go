@@ -47,6 +47,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.BoolVarP(&r.Yes, "yes", "y", false, "with --run or --rollback, do not prompt for confirmation")
 	flags.BoolVar(&r.Manifests, "manifests", false, "print the ensemble and the kept Services as they are now, to commit after the migration")
 	flags.BoolVar(&r.SkipComparison, "skip-comparison", false, "continue without comparing the servers' data")
+	flags.BoolVar(&r.SkipNetworkCheck, "skip-network-check", false, "do not test the connections between the source and the members, or a host alias")
 	flags.BoolVar(&r.DisconnectClients, "disconnect-clients", false, "continue even if clients depend on the source's Pods or cannot reach the members")
 	flags.BoolVar(&r.DiscardWrites, "discard-writes", false, "with --rollback or --step cancel-rollback of an offline migration, accept the loss of all writes since the copy")
 	flags.BoolVar(&r.Check, "check", false, "print no manifest, and exit with status 0 only if the next step is safe now")

@@ -18,6 +18,8 @@ const (
 	BackUp Task = "BackUp"
 	// CheckClients fails if deleting the source's Pods would leave clients without a server.
 	CheckClients Task = "CheckClients"
+	// CheckConnections fails if the source's servers and the members cannot connect to each other.
+	CheckConnections Task = "CheckConnections"
 	// CheckEgress fails if NetworkPolicies keep a client from reaching the members.
 	CheckEgress Task = "CheckEgress"
 	// CheckSourceUnused fails if the source may have run since the copy.
@@ -32,6 +34,8 @@ const (
 	CompareTreesIfReadable Task = "CompareTreesIfReadable"
 	// RehearseCopy finds before the downtime what would make the copy fail.
 	RehearseCopy Task = "RehearseCopy"
+	// TryAlias fails if the cluster's DNS does not resolve a trial alias.
+	TryAlias Task = "TryAlias"
 	// VerifyNames fails if active aliases do not resolve, and then returns the names to a source that still serves.
 	VerifyNames Task = "VerifyNames"
 )

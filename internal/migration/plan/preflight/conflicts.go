@@ -2,10 +2,13 @@ package preflight
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
 )
@@ -42,8 +45,15 @@ func NameConflicts(snap *state.Snapshot) []string {
 	if len(taken) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("The ensemble needs the names of %s. Use another name than %s, or delete these objects if they are left from an abandoned migration.",
-		strings.Join(taken, ", "), snap.Name)}
+	advice := fmt.Sprintf("The ensemble needs the names of %s. Use another name than %s", strings.Join(taken, ", "), snap.Name)
+	foreign := func(claim corev1.PersistentVolumeClaim) bool {
+		_, needed := workload.ParseClaimName(snap.Name, claim.Name)
+		return needed && claim.Labels[v1alpha1.LabelEnsemble] != snap.Name
+	}
+	if snap.Name == snap.SourceName || slices.ContainsFunc(snap.Claims, foreign) {
+		return []string{advice + "."}
+	}
+	return []string{advice + ", or delete these objects if they are left from an abandoned migration."}
 }
 
 // SelectorConflicts reports the source's selectors that would also match the members.

@@ -81,8 +81,8 @@ func TestPlan_Memory(t *testing.T) {
 		wantLimit   string
 	}{
 		{"-Xmx2G", "4Gi", 2048, "4Gi"},
-		{"-Xmx1024m", "384Mi", 1024, "1706Mi"},
-		{"-XX:MaxHeapSize=134217728", "", 128, "384Mi"},
+		{"-Xmx1024m", "384Mi", 1024, "1536Mi"},
+		{"-XX:MaxHeapSize=134217728", "", 128, "0"},
 		{"-Xmx32768k", "512Mi", 64, "512Mi"},
 		{"-Xms1g", "2Gi", 0, "2Gi"},
 		{"-Xms1g", "", 0, "0"},

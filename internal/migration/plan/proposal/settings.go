@@ -50,6 +50,8 @@ func (p *Proposal) carrySettings(snap *state.Snapshot) error {
 	p.carryLogin(snap.Source.Servers)
 	p.carryMemory(s)
 	p.carryStorage(snap)
+	p.carryLabels(snap)
+	e.Spec.Pod.ImagePullSecrets = snap.Source.Set.Spec.Template.Spec.ImagePullSecrets
 	placement, pod := &e.Spec.Placement, &s.Pod.Spec
 	placement.NodeSelector, placement.Tolerations, placement.PriorityClassName = pod.NodeSelector, snap.Source.Set.Spec.Template.Spec.Tolerations, pod.PriorityClassName
 	if pod.Affinity != nil {
@@ -69,9 +71,6 @@ func omittedPodSettings(template *corev1.PodTemplateSpec, container *corev1.Cont
 	var names []string
 	if template.Spec.SecurityContext.Size() > 0 || container.SecurityContext.Size() > 0 {
 		names = append(names, "securityContext")
-	}
-	for _, secret := range template.Spec.ImagePullSecrets {
-		names = append(names, "the image pull secret "+secret.Name)
 	}
 	for _, key := range slices.Sorted(maps.Keys(template.Annotations)) {
 		names = append(names, "the annotation "+key)
@@ -147,34 +146,21 @@ func heapMiB(flags []string) int64 {
 	return 0
 }
 
-// carryMemory keeps the heap and the resources, and raises the memory if the heap does not fit into it.
-// Sources often allow a larger heap than their container has.
+// carryMemory keeps the resources and the heap, which is in use even if it is a default.
 func (p *Proposal) carryMemory(s *state.Server) {
-	const leastHeapMiB, leastOverheadMiB = 64, 128
-	spec, resources := &p.Ensemble.Spec, s.Container.Resources.DeepCopy()
-	resources.Claims = nil
-	memory, limited := resources.Limits[corev1.ResourceMemory]
-	if !limited {
-		memory = resources.Requests[corev1.ResourceMemory]
-	}
+	const leastHeapMiB = 64
+	spec := &p.Ensemble.Spec
+	spec.Pod.Resources = *s.Container.Resources.DeepCopy()
+	spec.Pod.Resources.Claims = nil
 	heap := heapMiB(s.Flags)
-	if heap > 0 {
-		heap = max(heap, leastHeapMiB)
-	}
-	switch has := memory.Value() / mebibyte; {
-	case heap == 0 && !limited:
-		delete(resources.Requests, corev1.ResourceMemory) // the source's heap did not depend on it
-	case heap > 0 && has < heap+max(heap/4, leastOverheadMiB):
-		memory = *resource.NewQuantity(max(heap*100/60, heap+2*leastOverheadMiB)*mebibyte, resource.BinarySI)
-		for _, list := range []*corev1.ResourceList{&resources.Requests, &resources.Limits} {
-			if *list == nil {
-				*list = corev1.ResourceList{}
-			}
-			(*list)[corev1.ResourceMemory] = memory
+	if heap == 0 {
+		if spec.Pod.Resources.Limits.Memory().IsZero() {
+			delete(spec.Pod.Resources.Requests, corev1.ResourceMemory) // the source's heap did not depend on it
 		}
-		p.Notes = append(p.Notes, fmt.Sprintf("Each member gets %s of memory, so that the source's heap of %d MiB fits. To use less, lower spec.jvm.heapMiB too.", &memory, heap))
+		p.Notes = append(p.Notes, fmt.Sprintf("The source has no -Xmx, so its JVM chose the heap. Members get %d MiB. If the data needs more, set spec.jvm.heapMiB.", convert.HeapMiB(spec)))
+	} else if note := (convert.Heap{MiB: int32(max(heap, leastHeapMiB))}).ApplyTo(spec); note != "" {
+		p.Notes = append(p.Notes, note+" To use less, lower spec.jvm.heapMiB too.")
 	}
-	spec.JVM.HeapMiB, spec.Pod.Resources = int32(heap), *resources
 }
 
 // carryStorage gives every member volumes like the largest of the source.

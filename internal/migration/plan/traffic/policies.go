@@ -5,10 +5,10 @@ import (
 	"reflect"
 	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -31,21 +31,29 @@ func isolating(snap *state.Snapshot, podLabels map[string]string, direction netw
 	})
 }
 
-// isolatedPods returns the source's Pods that a policy already restricts in one direction.
-func isolatedPods(snap *state.Snapshot, direction networkingv1.PolicyType) []string {
-	var names []string
+// isolatedPods selects the source's Pods that policies already restrict in a direction, or returns nil if there are none.
+// Unless that is all of them, it follows the policy that selects most. The check before the cutover finds the others.
+func isolatedPods(snap *state.Snapshot, direction networkingv1.PolicyType) *metav1.LabelSelector {
+	if !slices.ContainsFunc(snap.Source.Pods, func(pod corev1.Pod) bool { return len(isolating(snap, pod.Labels, direction)) == 0 }) {
+		return sourcePods(snap)
+	}
+	var best *metav1.LabelSelector
 	for i := range snap.Source.Pods {
-		if len(isolating(snap, snap.Source.Pods[i].Labels, direction)) > 0 {
-			names = append(names, snap.Source.Pods[i].Name)
+		for _, policy := range isolating(snap, snap.Source.Pods[i].Labels, direction) {
+			both := sourcePods(snap)
+			both.MatchLabels = labels.Merge(both.MatchLabels, policy.Spec.PodSelector.MatchLabels)
+			both.MatchExpressions = append(both.MatchExpressions, policy.Spec.PodSelector.MatchExpressions...)
+			if best == nil || len(snap.Source.Selected(both)) > len(snap.Source.Selected(best)) {
+				best = both
+			}
 		}
 	}
-	return names
+	return best
 }
 
-func podsNamed(names []string) *metav1.LabelSelector {
-	return &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-		{Key: appsv1.StatefulSetPodNameLabel, Operator: metav1.LabelSelectorOpIn, Values: names},
-	}}
+// sourcePods returns the selector of the source's StatefulSet. Cilium ignores the label with a Pod's name.
+func sourcePods(snap *state.Snapshot) *metav1.LabelSelector {
+	return snap.Source.Set.Spec.Selector.DeepCopy()
 }
 
 // PolicyPorts returns the ports of a policy rule.
@@ -90,18 +98,18 @@ func ExtraPolicies(snap *state.Snapshot, path state.Path) []networkingv1.Network
 		{Ports: append(PolicyPorts(corev1.ProtocolUDP, 53), PolicyPorts(corev1.ProtocolTCP, 53)...)},
 	}
 	if path == state.LivePath {
-		if pods := isolatedPods(snap, networkingv1.PolicyTypeIngress); len(pods) > 0 {
-			add(SourceIngressSuffix, podsNamed(pods), networkingv1.PolicyTypeIngress, networkingv1.NetworkPolicySpec{
+		if pods := isolatedPods(snap, networkingv1.PolicyTypeIngress); pods != nil {
+			add(SourceIngressSuffix, pods, networkingv1.PolicyTypeIngress, networkingv1.NetworkPolicySpec{
 				Ingress: []networkingv1.NetworkPolicyIngressRule{{From: memberPeers(snap), Ports: peerPorts(snap)}},
 			})
 		}
-		if pods := isolatedPods(snap, networkingv1.PolicyTypeEgress); len(pods) > 0 {
-			add(SourceEgressSuffix, podsNamed(pods), networkingv1.PolicyTypeEgress, networkingv1.NetworkPolicySpec{
+		if pods := isolatedPods(snap, networkingv1.PolicyTypeEgress); pods != nil {
+			add(SourceEgressSuffix, pods, networkingv1.PolicyTypeEgress, networkingv1.NetworkPolicySpec{
 				Egress: []networkingv1.NetworkPolicyEgressRule{{To: memberPeers(snap), Ports: PolicyPorts(corev1.ProtocolTCP, v1alpha1.QuorumPort, v1alpha1.ElectionPort)}},
 			})
 		}
 		memberEgress = append(memberEgress, networkingv1.NetworkPolicyEgressRule{
-			To: []networkingv1.NetworkPolicyPeer{{PodSelector: podsNamed(snap.Source.PodNames())}}, Ports: peerPorts(snap),
+			To: []networkingv1.NetworkPolicyPeer{{PodSelector: sourcePods(snap)}}, Ports: peerPorts(snap),
 		})
 	}
 	if len(isolating(snap, snap.MemberLabels(), networkingv1.PolicyTypeEgress)) > 0 {

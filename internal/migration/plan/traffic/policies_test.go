@@ -1,11 +1,13 @@
 package traffic_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -29,14 +31,15 @@ func TestExtraPolicies_IsolateNothingNew(t *testing.T) {
 		"default deny":   {[]change{denyAll}, map[string][]string{"zk-migration-ingress": all, "zk-migration-egress": all, "zk-egress": nil}},
 		"offline":        {[]change{denyAll, offline}, map[string][]string{"zk-egress": nil}},
 		"one Pod": {
-			[]change{policy(special, none, ingress), func(f *state.Snapshot) { f.Source.Pods[1].Labels = special }}, map[string][]string{"zk-migration-ingress": {"old-1"}},
+			[]change{policy(special, none, ingress), func(f *state.Snapshot) { f.Source.Pods[1].Labels = labels.Merge(sourceLabels, special) }}, map[string][]string{"zk-migration-ingress": {"old-1"}},
 		},
 	} {
 		got := map[string][]string{}
-		for _, p := range proposal.New(apply(bitnami(3), tt.changes...)).Policies {
-			got[p.Name] = nil
-			for _, requirement := range p.Spec.PodSelector.MatchExpressions {
-				got[p.Name] = requirement.Values
+		snap := apply(bitnami(3), tt.changes...)
+		for _, p := range proposal.New(snap).Policies {
+			got[p.Name] = snap.Source.Selected(&p.Spec.PodSelector)
+			if text := p.Spec.String(); strings.Contains(text, "statefulset.kubernetes.io") {
+				t.Errorf("%s: Cilium ignores a label of %s", name, text)
 			}
 		}
 		if diff := cmp.Diff(tt.want, got); diff != "" {

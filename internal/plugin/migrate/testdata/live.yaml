@@ -15,13 +15,9 @@ spec:
     - port: 3888
       protocol: TCP
   podSelector:
-    matchExpressions:
-    - key: statefulset.kubernetes.io/pod-name
-      operator: In
-      values:
-      - old-0
-      - old-1
-      - old-2
+    matchLabels:
+      app.kubernetes.io/instance: old
+      app.kubernetes.io/name: zookeeper
   policyTypes:
   - Ingress
 ---
@@ -42,13 +38,9 @@ spec:
         matchLabels:
           zkensemble.dev/ensemble: zk
   podSelector:
-    matchExpressions:
-    - key: statefulset.kubernetes.io/pod-name
-      operator: In
-      values:
-      - old-0
-      - old-1
-      - old-2
+    matchLabels:
+      app.kubernetes.io/instance: old
+      app.kubernetes.io/name: zookeeper
   policyTypes:
   - Egress
 ---
@@ -75,13 +67,9 @@ spec:
       protocol: TCP
     to:
     - podSelector:
-        matchExpressions:
-        - key: statefulset.kubernetes.io/pod-name
-          operator: In
-          values:
-          - old-0
-          - old-1
-          - old-2
+        matchLabels:
+          app.kubernetes.io/instance: old
+          app.kubernetes.io/name: zookeeper
   podSelector:
     matchLabels:
       zkensemble.dev/ensemble: zk
@@ -117,10 +105,8 @@ spec:
           zkensemble.dev/ensemble: zk
   pod:
     resources:
-      limits:
-        memory: 1706Mi
       requests:
-        memory: 1706Mi
+        memory: 1536Mi
   replicas: 3
   storage:
     data:

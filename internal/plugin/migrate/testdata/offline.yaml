@@ -15,10 +15,8 @@ spec:
     heapMiB: 1024
   pod:
     resources:
-      limits:
-        memory: 1706Mi
       requests:
-        memory: 1706Mi
+        memory: 1536Mi
   replicas: 3
   storage:
     data:
