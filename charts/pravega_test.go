@@ -18,8 +18,12 @@ func TestPravegaObjectsAreOptIn(t *testing.T) {
 		"rbac.create=true": {},
 		"pravega=null":     {},
 		"pravega.namespaces={a},rbac.create=false": {},
-		"pravega.namespaces={a,b}":                 {"a/Role/" + role, "a/RoleBinding/" + role, "b/Role/" + role, "b/RoleBinding/" + role},
-		"pravega.installCRD=true":                  {"CustomResourceDefinition/" + pravegaCRD},
+		"pravega.namespaces={a,b}": {
+			"ClusterRole/" + role + "-finalizer", "ClusterRoleBinding/" + role + "-finalizer", "a/Role/" + role, "a/RoleBinding/" + role, "b/Role/" + role, "b/RoleBinding/" + role,
+		},
+		"pravega.namespaces={a},watchNamespaces={a}":            {"a/Role/" + role, "a/RoleBinding/" + role},
+		"pravega.namespaces={a},pravega.namespaceSelector=solr": {"ClusterRole/" + role, "ClusterRoleBinding/" + role},
+		"pravega.installCRD=true":                               {"CustomResourceDefinition/" + pravegaCRD},
 	} {
 		got := slices.DeleteFunc(kinds(render(t, values)), func(name string) bool { return !strings.Contains(name, "pravega") })
 		if diff := cmp.Diff(want, got); diff != "" {

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -23,7 +25,9 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 	It("is created, scaled, changed and deleted, and Solr loses no session or document", func(ctx SpecContext) {
 		const name = "search-solrcloud-zookeeper"
 		namespace := NewNamespace(ctx, "pravega-adapter")
-		servePravega(ctx, namespace)
+		doomed := &Ensemble{Namespace: namespace + "-deleted"}
+		must(cluster.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: doomed.Namespace}}))
+		servePravega(ctx, namespace, doomed.Namespace)
 		zk := Unwatched(namespace, name)
 		kubectl := func(verb string, arguments ...string) string {
 			GinkgoHelper()
@@ -71,6 +75,12 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 			Expect(got(zk.podNamed(ctx, pod.Name)).UID).NotTo(Equal(pod.UID), "the Pod %s", pod.Name)
 		}
 
+		By("deleting another one with its namespace")
+		doomed.kubectlWith(ctx, "", pravegaCluster(name, 1), "create", "-f", "-")
+		doomed.kubectlWith(ctx, "", "", "wait", pravegaResource+"/"+name, "--for=condition=Served", "--timeout=1m")
+		doomed.kubectl(ctx, "kubectl delete rolebindings --all") // the deletion of the namespace may begin with these
+		doomed.kubectl(ctx, "kubectl delete namespace "+doomed.Namespace+" --timeout=2m")
+
 		By("deleting it")
 		kubectl("delete", "--timeout=1m")
 		Await(ctx, 2*time.Minute, "the ensemble, its Services and its PVCs are deleted", func(ctx context.Context) error {
@@ -85,19 +95,16 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 	}, NodeTimeout(15*time.Minute))
 })
 
-// servePravega makes the operator serve ZookeeperClusters in a namespace until the spec ends. It replaces the operator's
+// servePravega makes the operator serve ZookeeperClusters in some namespaces until the spec ends. It replaces the operator's
 // Pod both times, and leaves the CRD installed.
-func servePravega(ctx context.Context, namespace string) {
+func servePravega(ctx context.Context, namespaces ...string) {
 	GinkgoHelper()
-	in := &Ensemble{Namespace: namespace}
+	in := &Ensemble{Namespace: namespaces[0]}
 	DeferCleanup(func(ctx SpecContext) {
+		in.kubectlWith(ctx, "", "", "delete", pravegaResource, "--all", "--timeout=1m") // its finalizer needs the adapter
 		upgradeOperator(ctx, `pravega={"namespaces":[],"installCRD":false}`)
-		// A remaining finalizer would block the deletion of the namespace.
-		for resource := range strings.FieldsSeq(in.kubectlWith(ctx, "", "", "get", pravegaResource, "-o", "name")) {
-			in.kubectlWith(ctx, "", "", "patch", resource, "--type=merge", "-o", "yaml", "-p", `{"metadata":{"finalizers":null}}`)
-		}
 	})
-	upgradeOperator(ctx, fmt.Sprintf(`pravega={"namespaces":[%q],"installCRD":true}`, namespace))
+	upgradeOperator(ctx, fmt.Sprintf(`pravega={"namespaces":%s,"installCRD":true}`, got(json.Marshal(namespaces))))
 	in.kubectlWith(ctx, "", "", "wait", "--for=condition=Established", "crd/"+pravegaResource)
 }
 

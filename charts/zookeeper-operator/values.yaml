@@ -2,7 +2,7 @@
 
 # Other keys are allowed here, because a parent chart shares global with all its subcharts.
 global:
-  # -- Registry that replaces the one in image.repository. It does not affect agentImage or the server images.
+  # -- Registry that replaces the one in image.repository. For the other images, set agentImage and serverRepository.
   imageRegistry: ""
   # -- Additional pull secrets for the operator, as names or as objects with a name.
   imagePullSecrets: [] # @schema item: [string, object]
@@ -28,6 +28,9 @@ imagePullSecrets: []
 
 # -- Image from which each member Pod copies the agent. The archiver and its Jobs run it too. Defaults to the operator's image.
 agentImage: ""
+
+# -- Mirror of docker.io/library/zookeeper, without a tag, for ensembles without spec.image. Setting it restarts no member: existing ensembles get it with their next rolling update.
+serverRepository: ""
 
 # -- Number of operator Pods. With leader election, one is active and the others stand by.
 replicas: 1 # @schema minimum: 0
@@ -80,6 +83,8 @@ pravega: # @schema additionalProperties: false
   # @schema allOf: [{type: array, uniqueItems: true, items: {type: string, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}}]
   # -- Namespaces in which the operator serves Pravega's ZookeeperCluster, with host aliases. Pravega's operator must not watch them.
   namespaces: []
+  # -- Label selector for further such namespaces, as in "solr=true". It grants the permissions of the adapter and of hostAliases in all namespaces.
+  namespaceSelector: ""
   # -- Install a CRD for ZookeeperCluster. Leave it off if the cluster has one from Pravega or Solr.
   installCRD: false
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"net"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -74,7 +75,8 @@ func setup(mgr ctrl.Manager, o options) error {
 			TakeOver:      o.takeOver,
 			Kubernetes:    kubernetes,
 
-			DomainDetected: o.clusterDomain == "",
+			ServerRepository: o.serverRepository,
+			DomainDetected:   o.clusterDomain == "",
 		},
 	}
 	if err := reconciler.SetupWithManager(mgr); err != nil {
@@ -112,11 +114,12 @@ func setup(mgr ctrl.Manager, o options) error {
 // setupOptional starts the controllers whose permissions the chart grants only on request.
 func setupOptional(mgr ctrl.Manager, o options, operator string) error {
 	adapted := splitList(o.pravega)
-	if err := pravega.Setup(mgr, adapted); err != nil {
+	options := pravega.Options{Namespaces: adapted, Selector: o.pravegaSelector, Resolve: net.DefaultResolver.LookupHost, Mirrored: o.serverRepository != ""}
+	if err := pravega.Setup(mgr, options); err != nil {
 		return err
 	}
 	switch {
-	case o.hostAliases:
+	case o.hostAliases || o.pravegaSelector != nil:
 		return aliases.Setup(mgr, operator, o.namespaces())
 	case len(adapted) > 0:
 		return aliases.Setup(mgr, operator, adapted)

@@ -101,3 +101,22 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   name: {{ include "zookeeper-operator.serviceAccount" . }}
   namespace: {{ .Release.Namespace }}
 {{- end -}}
+
+{{- /*
+The namespaces in which the Pravega adapter gets a Role, as a JSON list. "" stands for all. An upgrade omits those that
+are missing or terminating, because the API server would reject their Roles. It can tell only with a cluster.
+*/ -}}
+{{- define "zookeeper-operator.pravegaNamespaces" -}}
+{{- $pravega := .Values.pravega | default dict -}}
+{{- $namespaces := $pravega.namespaces | default list -}}
+{{- if $pravega.namespaceSelector -}}
+{{- $namespaces = list "" -}}
+{{- else if and $namespaces .Values.rbac.create .Release.IsUpgrade (not .Values.watchNamespaces) (lookup "v1" "Namespace" "" .Release.Namespace) -}}
+{{- range $pravega.namespaces -}}
+{{- if ne (dig "status" "phase" "" (lookup "v1" "Namespace" "" .)) "Active" -}}
+{{- $namespaces = without $namespaces . -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $namespaces -}}
+{{- end -}}

@@ -12,13 +12,16 @@
 {{- fail (printf "pravega.namespaces has %s, which the operator does not watch; add it to watchNamespaces" .) }}
 {{- end }}
 {{- end }}
+{{- if and (.Values.pravega).namespaceSelector .Values.watchNamespaces }}
+{{- fail "pravega.namespaceSelector needs an operator that watches all namespaces; remove watchNamespaces, or use pravega.namespaces" }}
+{{- end }}
 {{- $tls := .Values.metrics.tls }}
 {{- if and $tls.requireClientCertificate (not $tls.secretName) }}
 {{- fail "metrics.tls.requireClientCertificate needs TLS; set metrics.tls.secretName" }}
 {{- end }}
 {{- /* Rights, ports and the checks above follow from the values, so a flag must not say anything else. */}}
 {{- $valueOf := dict "agent-image" "agentImage" "cluster-domain" "clusterDomain" "watch-namespaces" "watchNamespaces" "release" "the release's name"
-  "host-aliases" "hostAliases.enabled" "pravega-namespaces" "pravega.namespaces"
+  "host-aliases" "hostAliases.enabled" "pravega-namespaces" "pravega.namespaces" "pravega-namespace-selector" "pravega.namespaceSelector" "server-repository" "serverRepository"
   "take-over" "takeOver" "leader-elect" "leaderElection.enabled" "metrics-bind-address" "metrics.port" "health-probe-bind-address" "port 8081"
   "metrics-cert-dir" "metrics.tls" "metrics-client-ca" "metrics.tls" "zap-log-level" "log.level" "zap-encoder" "log.encoding" }}
 {{- range $arg := .Values.extraArgs }}
@@ -96,6 +99,12 @@ spec:
             {{- end }}
             {{- with (.Values.pravega).namespaces }}
             - --pravega-namespaces={{ join "," . }}
+            {{- end }}
+            {{- with (.Values.pravega).namespaceSelector }}
+            - {{ printf "--pravega-namespace-selector=%s" . | quote }}
+            {{- end }}
+            {{- with .Values.serverRepository }}
+            - --server-repository={{ . }}
             {{- end }}
             - --leader-elect={{ .Values.leaderElection.enabled }}
             - --metrics-bind-address={{ ternary (printf ":%d" (int .Values.metrics.port)) "0" .Values.metrics.enabled }}

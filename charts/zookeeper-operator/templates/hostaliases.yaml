@@ -1,5 +1,5 @@
 {{- /* The Pravega adapter needs host aliases too, but only in its own namespaces. "" stands for all. */}}
-{{- $namespaces := (.Values.pravega).namespaces }}
+{{- $namespaces := include "zookeeper-operator.pravegaNamespaces" . | fromJsonArray }}
 {{- if (.Values.hostAliases).enabled }}
 {{- $namespaces = .Values.watchNamespaces | default (list "") }}
 {{- end }}

@@ -1,12 +1,15 @@
 {{- if .Values.rbac.create }}
 {{- $name := printf "%s-pravega" (include "zookeeper-operator.name" .) }}
-{{- range (.Values.pravega).namespaces }}
+{{- range include "zookeeper-operator.pravegaNamespaces" . | fromJsonArray }}
+{{- $kind := ternary "ClusterRole" "Role" (empty .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
+kind: {{ $kind }}
 metadata:
   name: {{ $name }}
+  {{- with . }}
   namespace: {{ quote . }}
+  {{- end }}
   labels:
     {{- include "zookeeper-operator.labels" $ | nindent 4 }}
 rules:
@@ -23,20 +26,58 @@ rules:
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get, create, update, delete]
+  # Pravega's chart names a ServiceAccount that it leaves to the operator.
+  - apiGroups: [""]
+    resources: [serviceaccounts]
+    verbs: [get, create]
+  {{- if empty . }}
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get, list, watch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
+kind: {{ $kind }}Binding
 metadata:
   name: {{ $name }}
+  {{- with . }}
   namespace: {{ quote . }}
+  {{- end }}
   labels:
     {{- include "zookeeper-operator.labels" $ | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
-  kind: Role
+  kind: {{ $kind }}
   name: {{ $name }}
 subjects:
   {{- include "zookeeper-operator.subjects" $ | nindent 2 }}
+{{- end }}
+{{- if and (.Values.pravega).namespaces (not .Values.pravega.namespaceSelector) (not .Values.watchNamespaces) }}
+---
+# The deletion of a namespace can remove its Role before the operator has removed its finalizer.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-finalizer
+  labels:
+    {{- include "zookeeper-operator.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [zookeeper.pravega.io]
+    resources: [zookeeperclusters]
+    verbs: [get, list, watch, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $name }}-finalizer
+  labels:
+    {{- include "zookeeper-operator.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $name }}-finalizer
+subjects:
+  {{- include "zookeeper-operator.subjects" . | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- if (.Values.pravega).installCRD }}

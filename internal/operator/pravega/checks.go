@@ -39,8 +39,12 @@ func block(reason, format string, args ...any) error {
 }
 
 func existingData(kind, name string) error {
+	otherwise := "To start without that data, give this resource another name."
+	if kind == "Service" {
+		otherwise = "If nothing uses it, delete the Service."
+	}
 	return block(reasonExistingData, "%s %s exists, so a new, empty ensemble could hide existing data. Migrate the data to another ensemble with kubectl zk migrate --run. "+
-		"If an ensemble already has it, annotate this resource with %s=NAME. If you do not need the data, delete the %[1]s.", kind, name, annotationEnsemble)
+		"If an ensemble already has it, annotate this resource with %s=NAME. %s", kind, name, annotationEnsemble, otherwise)
 }
 
 // findEnsemble returns the ensemble that a resource names, or else the one that names the resource, or nil.

@@ -30,6 +30,15 @@ func deletesData(c *cluster) bool {
 	}
 }
 
+// release finalizes a deleted resource in a namespace that is no longer served.
+func (r *reconciler) release(ctx context.Context, c *cluster) error {
+	if c.GetDeletionTimestamp() == nil {
+		return nil
+	}
+	return r.finalize(ctx, c)
+}
+
+// finalize needs no Role once the ensemble is gone. The deletion of a namespace can remove its Roles first.
 func (r *reconciler) finalize(ctx context.Context, c *cluster) error {
 	if !controllerutil.ContainsFinalizer(c, finalizer) {
 		return nil
@@ -52,7 +61,7 @@ func (r *reconciler) deleteData(ctx context.Context, c *cluster) error {
 	if err != nil || foreign {
 		return err
 	}
-	if exists {
+	if exists && e.DeletionTimestamp == nil {
 		if err := r.Delete(ctx, e, client.Preconditions{UID: &e.UID}); client.IgnoreNotFound(err) != nil {
 			return err
 		}

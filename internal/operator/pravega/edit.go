@@ -1,15 +1,16 @@
 package pravega
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "sigs.k8s.io/json"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 )
 
@@ -25,9 +26,9 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 			return err
 		}
 		edited.annotate(e, c)
-		t.applied.Skipped = edited.applied.Skipped
+		t.inherit(edited.applied)
 	default:
-		t.applied.Skipped = last.Skipped
+		t.inherit(last)
 		if last.reword(t.applied.NotHonoured) {
 			(&translation{applied: last}).annotate(e, c)
 		}
@@ -36,24 +37,65 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 	return nil
 }
 
+// inherit takes over what was skipped, and the memory as it was applied. An earlier release may have translated it differently.
+func (t *translation) inherit(from applied) {
+	t.applied.Skipped = from.Skipped
+	t.applied.Spec = applyChanges(t.applied.Spec, memoryFields(t.applied.Spec), memoryFields(from.Spec))
+}
+
+// applyEdit leaves the ensemble as it is if the result would be invalid.
 func (t *translation) applyEdit(e *v1alpha1.ZooKeeperEnsemble, last applied) error {
-	live := e.Spec
+	live := e.DeepCopy()
 	t.applied.withholdRemovals(last)
-	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&live)
-	if err != nil {
+	if err := t.merge(&e.Spec, last); err != nil {
 		return err
 	}
-	e.Spec = v1alpha1.ZooKeeperEnsembleSpec{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applyChanges(spec, last.Spec, t.applied.Spec), &e.Spec); err != nil {
-		return err
-	}
-	if left := headroomMiB(&e.Spec); left < headroomMiB(&live) && (left <= 0 || len(workload.HeapWarnings(e)) > 0) {
-		e.Spec.Pod.Resources, e.Spec.JVM.HeapMiB = live.Pod.Resources, live.JVM.HeapMiB
+	if squeezesHeap(&live.Spec, &e.Spec) {
+		e.Spec.Pod.Resources, e.Spec.JVM.HeapMiB = live.Spec.Pod.Resources, live.Spec.JVM.HeapMiB
 		t.applied.Spec = applyChanges(t.applied.Spec, memoryFields(t.applied.Spec), memoryFields(last.Spec))
+		t.applied.DefaultHeapMiB = last.DefaultHeapMiB
 		t.applied.Skipped = append(t.applied.Skipped, "The last edit leaves too little memory beside the heap, so the ensemble kept "+
 			"spec.pod.resources and spec.jvm.heapMiB. Ask for more memory, or also set a smaller -Xmx in SERVER_JVMFLAGS.")
 	}
+	if invalid := workload.ConfigOf(e).Check(); invalid != nil && workload.ConfigOf(live).Check() == nil {
+		e.Spec, t.applied.Spec, t.applied.DefaultHeapMiB = live.Spec, last.Spec, last.DefaultHeapMiB
+		t.applied.Skipped = append(t.applied.Skipped, "The last edit conflicts with the ensemble's own settings, so only replicas is applied: "+kube.Line(invalid.Error()))
+	}
 	return nil
+}
+
+// merge applies the changes since the last translation to a spec.
+func (t *translation) merge(spec *v1alpha1.ZooKeeperEnsembleSpec, last applied) error {
+	converter := runtime.DefaultUnstructuredConverter
+	live, err := converter.ToUnstructured(spec)
+	if err != nil {
+		return err
+	}
+	var merged, before, after v1alpha1.ZooKeeperEnsembleSpec
+	err = errors.Join(converter.FromUnstructured(applyChanges(live, last.Spec, t.applied.Spec), &merged),
+		converter.FromUnstructured(last.Spec, &before), converter.FromUnstructured(t.applied.Spec, &after))
+	applyRequests(&merged.Pod.Resources, &before.Pod.Resources, &after.Pod.Resources)
+	if t.applied.DefaultHeapMiB = last.DefaultHeapMiB; editsMemory(&before, &after) {
+		if after.JVM.HeapMiB == 0 && merged.JVM.HeapMiB == last.DefaultHeapMiB {
+			merged.JVM.HeapMiB = 0
+		}
+		earlier := convert.HeapMiB(spec)
+		if before.JVM.HeapMiB > 0 { // the edit removes -Xmx
+			earlier = 0
+		}
+		t.applied.DefaultHeapMiB = sizeHeap(&merged, earlier)
+	}
+	*spec = merged
+	return err
+}
+
+// squeezesHeap reports whether a change leaves too little memory beside a fixed heap, and less than before.
+func squeezesHeap(before, after *v1alpha1.ZooKeeperEnsembleSpec) bool {
+	headroom := func(s *v1alpha1.ZooKeeperEnsembleSpec) int64 {
+		memory, _ := convert.MemoryMiB(s)
+		return memory - int64(convert.HeapMiB(s))
+	}
+	return after.JVM.HeapMiB > 0 && headroom(after) < headroom(before) && !convert.Heap{MiB: after.JVM.HeapMiB}.Fits(after)
 }
 
 // reword replaces the notes of an unchanged resource with this release's notes on the same fields, and reports
@@ -93,22 +135,4 @@ func (a *applied) withholdRemovals(last applied) {
 		a.Skipped = append(a.Skipped, "An edit added a field that is not honoured, so the ensemble kept "+strings.Join(paths, ", ")+".")
 	}
 	a.Spec = wanted
-}
-
-// memoryFields returns only the resources and the heap of a spec.
-func memoryFields(spec fields) fields {
-	pod, _ := spec["pod"].(fields)
-	jvm, _ := spec["jvm"].(fields)
-	return fields{"pod": fields{"resources": pod["resources"]}, "jvm": fields{"heapMiB": jvm["heapMiB"]}}
-}
-
-// headroomMiB returns a voter's memory minus spec.jvm.heapMiB.
-func headroomMiB(spec *v1alpha1.ZooKeeperEnsembleSpec) int64 {
-	memory := int64(1 << 30) // the ensemble's default
-	for _, list := range []corev1.ResourceList{spec.Pod.Resources.Requests, spec.Pod.Resources.Limits} {
-		if quantity, set := list[corev1.ResourceMemory]; set {
-			memory = quantity.Value()
-		}
-	}
-	return memory>>20 - int64(spec.JVM.HeapMiB)
 }

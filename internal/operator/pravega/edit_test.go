@@ -24,7 +24,7 @@ func TestAnEditThatIsNotHonouredRemovesNothing(t *testing.T) {
 
 	f.edit(f.resource, "spec: {pod: {env: null}}")
 	f.expect(conditionFieldsApplied, "True AsSpecified")
-	equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, 0)
+	equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, 1000)
 	equal(f, "jute.maxbuffer", f.ensemble(created).Spec.Config["jute.maxbuffer"], "")
 }
 
@@ -34,7 +34,7 @@ func TestEditsLeaveMemoryBesideTheHeap(t *testing.T) {
 	f.createResource("old", "{pod: {resources: {limits: {memory: 512Mi}}}}")
 	f.createMigrated()
 	f.expectServed()
-	for _, memory := range []string{"1Gi", "768Mi", "null"} {
+	for _, memory := range []string{"1Gi", "768Mi"} {
 		f.edit(f.resource, "spec: {pod: {resources: {limits: {memory: "+memory+"}}}}")
 		f.expect(conditionFieldsApplied, "False FieldsNotApplied", "spec.jvm.heapMiB")
 		equal(f, "the limit", f.ensemble("zk").Spec.Pod.Resources.Limits.Memory().String(), "1666Mi")
@@ -48,7 +48,7 @@ func TestTheHeapAndTheMetricsPortAreReported(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.createResource("old", "{pod: {resources: {requests: {memory: 256Mi}}}}")
-	f.expect(conditionFieldsApplied, "True AsSpecified", "60 percent of 256 MiB", "metrics port")
+	f.expect(conditionFieldsApplied, "True AsSpecified", "the heap of 1000 MiB", "metrics port")
 }
 
 func TestEphemeralStorageHasItsSizeLimit(t *testing.T) {
@@ -66,13 +66,14 @@ func TestEphemeralStorageHasItsSizeLimit(t *testing.T) {
 func TestASkippedHeapAppliesWithMoreMemory(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.createResource("old", "{pod: {resources: {limits: {memory: 1Gi}}}}")
+	f.createResource("old", "{pod: {resources: {limits: {memory: 2Gi}}}}")
 	f.expectServed()
+	f.edit(f.ensemble(created), "spec: {pod: {resources: {limits: {memory: 1Gi}}}}")
 	for _, edit := range []string{"env: [{name: SERVER_JVMFLAGS, value: -Xmx900m}]", "annotations: {a: b}"} {
 		f.edit(f.resource, "spec: {pod: {"+edit+"}}")
 		f.expect(conditionFieldsApplied, "False FieldsNotApplied", "too little memory")
 	}
-	f.edit(f.resource, "spec: {pod: {resources: {limits: {memory: 2Gi}}}}")
+	f.edit(f.resource, "spec: {pod: {resources: {limits: {memory: 3Gi}}}}")
 	f.expect(conditionFieldsApplied, "True AsSpecified")
 	equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, 900)
 }

@@ -25,6 +25,8 @@ type applied struct {
 	// Spec is its translation, without the fields that are set only at creation. In the annotation, skipped
 	// fields have their last applied values, so that a later edit applies them.
 	Spec fields `json:"spec"`
+	// DefaultHeapMiB is the spec.jvm.heapMiB that the adapter has chosen, and chooses again when the memory is edited.
+	DefaultHeapMiB int32 `json:"defaultHeapMiB,omitempty"`
 	// NotHonoured has the notes on what the translation omits.
 	NotHonoured []string `json:"notHonoured,omitempty"`
 	// Skipped explains the parts of the last edit that were unsafe to apply.
@@ -58,6 +60,7 @@ func translate(c *cluster) (*translation, error) {
 	e.Spec.Storage.Retention = ""         // see [finalizer]
 	e.Spec.Storage.Data.AccessMode = ""   // Pravega's operator always uses ReadWriteOnce
 	e.Spec.Services = v1alpha1.Services{} // the annotations belong on the Services with Pravega's names
+	notes = adaptNotes(notes)
 	t := &translation{spec: e.Spec, notes: notes, applied: applied{Source: fmt.Sprintf("%x", sha256.Sum256(source))}}
 	for _, note := range notes {
 		if note.NotHonoured {
@@ -94,9 +97,10 @@ func (t *translation) annotate(e *v1alpha1.ZooKeeperEnsemble, c *cluster) {
 }
 
 func (r *reconciler) createEnsemble(ctx context.Context, c *cluster, t *translation) (*v1alpha1.ZooKeeperEnsemble, error) {
-	e := &v1alpha1.ZooKeeperEnsemble{Spec: t.spec, ObjectMeta: metav1.ObjectMeta{
+	e := &v1alpha1.ZooKeeperEnsemble{Spec: *t.spec.DeepCopy(), ObjectMeta: metav1.ObjectMeta{
 		Namespace: c.GetNamespace(), Name: ensembleName(c), OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(c, clusterKind)},
 	}}
+	t.applied.DefaultHeapMiB = sizeHeap(&e.Spec, 0)
 	if err := r.loadSettings(ctx, c, e); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package pravega
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,19 +11,26 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 )
 
 // maxMessage is the usual limit of a condition's message.
 const maxMessage = 32 << 10
 
 // fieldsCondition lists, one per line, the fields that the ensemble does not honour, and then other differences from Pravega.
-func fieldsCondition(found *outcome) metav1.Condition {
-	unapplied, others := slices.Clone(found.translation.applied.Skipped), defaultNotes(&found.ensemble.Spec)
+func fieldsCondition(found *outcome, mirrored bool) metav1.Condition {
+	spec, wanted := &found.ensemble.Spec, &found.translation.spec
+	unapplied := slices.Clone(found.translation.applied.Skipped)
+	others := append(memoryNotes(spec, wanted), "spec.ports: The adapter does not publish the metrics port on the headless Service. Scrape the ensemble's Pods.")
 	// The Services honour any client port, and the translation does not know the ensemble's version.
 	port := slices.IndexFunc(found.spec.Ports, func(p corev1.ContainerPort) bool { return p.Name == "client" })
 	for _, note := range found.translation.notes {
-		switch {
+		switch repository := note.Key == "spec.image" || note.Key == "spec.image.repository"; {
 		case note.Key == fmt.Sprintf("spec.ports[%d]", port), note.Key == "spec.image.tag":
+		case repository && (mirrored || spec.Image != ""):
+			others = append(others, note.Key+": Members run the ensemble's spec.image, or the operator's serverRepository.")
+		case repository:
+			unapplied = append(unapplied, note.String()+" The ensemble is "+found.ensemble.Name+".")
 		case note.NotHonoured:
 			unapplied = append(unapplied, note.String())
 		default:
@@ -34,9 +40,11 @@ func fieldsCondition(found *outcome) metav1.Condition {
 	if tag, version := found.spec.Image.Tag, currentVersion(found); tag != "" && tag != version {
 		unapplied = append(unapplied, "spec.image.tag: The ensemble has ZooKeeper "+version+". To change that, edit its spec.version.")
 	}
-	live, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&found.ensemble.Spec) // cannot fail for this type
+	live, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(spec) // cannot fail for this type
 	for _, path := range differences("spec", live, found.translation.applied.Spec) {
-		unapplied = append(unapplied, "The ensemble's "+path+" differs from this resource.")
+		if path != memoryRequest || !raisedRequest(spec, wanted) {
+			unapplied = append(unapplied, "The ensemble's "+path+" differs from this resource.")
+		}
 	}
 	message := kube.Truncated(strings.Join(slices.Concat(unapplied, others), "\n"), maxMessage)
 	if len(unapplied) > 0 {
@@ -45,23 +53,20 @@ func fieldsCondition(found *outcome) metav1.Condition {
 	return kube.Condition(conditionFieldsApplied, true, v1alpha1.ReasonAsSpecified, message)
 }
 
-// defaultNotes returns differences from Pravega's defaults that the translation does not report.
-func defaultNotes(spec *v1alpha1.ZooKeeperEnsembleSpec) []string {
-	notes := []string{"spec.ports: The adapter does not publish the metrics port on the headless Service. Scrape the ensemble's Pods."}
-	if r := &spec.Pod.Resources; spec.JVM.HeapMiB == 0 && r.Limits.Memory().IsZero() && !r.Requests.Memory().IsZero() {
-		notes = append(notes, fmt.Sprintf("spec.pod.resources.requests.memory: The heap is 60 percent of %d MiB, not 1000 MiB as under Pravega. "+
-			"To change it, set -Xmx in SERVER_JVMFLAGS.", r.Requests.Memory().Value()>>20))
+// adaptNotes corrects the notes of convert for what the adapter does itself.
+func adaptNotes(notes []convert.Note) []convert.Note {
+	for i := range notes {
+		if notes[i].Key == "spec.storageType" { // the PVCs are deleted with the resource, like ephemeral storage
+			notes[i].NotHonoured = false
+		}
 	}
-	return notes
+	return slices.DeleteFunc(notes, func(n convert.Note) bool { return n.Key == "spec.pod.serviceAccountName" && !n.NotHonoured })
 }
-
-// pravegaRelease matches the image tags that name no version of ZooKeeper.
-var pravegaRelease = regexp.MustCompile(`^0\.2\.\d+$`)
 
 // currentVersion returns the image tag, for which a hook of Pravega's chart waits, unless it could name another version.
 func currentVersion(found *outcome) string {
 	tag, version := found.spec.Image.Tag, found.ensemble.Spec.Version
-	if pravegaRelease.MatchString(tag) || slices.Contains(strings.Split(tag, "-"), version) {
+	if named, isRelease := convert.ParsePravegaTag(tag); isRelease || named == version {
 		return tag
 	}
 	return version

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/tools/events"
@@ -16,15 +18,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 )
 
 // whileBlocked is the delay between checks of an obstacle. Pods and PVCs are not watched.
 const whileBlocked = 30 * time.Second
 
+// whileUnresolved is the delay between lookups of a new host name.
+const whileUnresolved = 10 * time.Second
+
 type reconciler struct {
 	client.Client // uncached
 	recorder      events.EventRecorder
+	options       Options
 }
 
 // outcome is what a reconcile found before it ended.
@@ -36,6 +43,8 @@ type outcome struct {
 	endpoint string
 	// published is true if every host name has an address.
 	published bool
+	// unresolved is a host name that the cluster's DNS does not know, although it is published.
+	unresolved string
 }
 
 // Reconcile serves one resource and updates its status.
@@ -44,6 +53,9 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	c.SetGroupVersionKind(clusterKind)
 	if err := r.Get(ctx, request.NamespacedName, c); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
+	}
+	if served, err := r.inScope(ctx, c.GetNamespace()); err != nil || !served {
+		return reconcile.Result{}, cmp.Or(err, r.release(ctx, c))
 	}
 	found := &outcome{}
 	err := r.serve(ctx, c, found)
@@ -56,11 +68,18 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if !apierrors.IsConflict(err) {
 		err = cmp.Or(client.IgnoreNotFound(r.report(ctx, c, found, err)), err)
 	}
+	if apierrors.IsForbidden(err) && c.GetDeletionTimestamp() == nil { // the status may be forbidden too
+		r.recorder.Eventf(c, nil, corev1.EventTypeWarning, reasonRequestFailed, "Serve",
+			"If this namespace was created after the operator's last upgrade, run helm upgrade to grant its permissions: %s", kube.Message(err.Error()))
+	}
 	if _, blocked := errors.AsType[*blockedError](err); blocked {
 		return reconcile.Result{RequeueAfter: whileBlocked}, nil
 	}
 	if apierrors.IsConflict(err) {
 		return reconcile.Result{RequeueAfter: time.Second}, nil
+	}
+	if found.unresolved != "" && err == nil {
+		return reconcile.Result{RequeueAfter: whileUnresolved}, nil
 	}
 	return reconcile.Result{}, err
 }
@@ -88,6 +107,9 @@ func (r *reconciler) serve(ctx context.Context, c *cluster, found *outcome) erro
 	if err != nil {
 		return block(reasonInvalidSpec, "Nothing is applied until you correct the spec: %v", err)
 	}
+	if err := r.createAccount(ctx, c, found.translation.spec.Pod.ServiceAccountName); err != nil {
+		return err
+	}
 	if e == nil {
 		e, err = r.createEnsemble(ctx, c, found.translation)
 	} else {
@@ -100,7 +122,13 @@ func (r *reconciler) serve(ctx context.Context, c *cluster, found *outcome) erro
 	if err := r.bind(ctx, c, e); err != nil {
 		return err
 	}
-	return r.applyServices(ctx, c, found)
+	if err := r.applyServices(ctx, c, found); err != nil {
+		return err
+	}
+	if found.published && meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable) {
+		found.unresolved = r.unresolvedHost(ctx, c)
+	}
+	return nil
 }
 
 // bind records the ensemble on the resource, before any client can reach it.

@@ -86,7 +86,7 @@ func (r *reconciler) checkNoneRetained(ctx context.Context, c *cluster) error {
 	for _, claim := range claims.Items {
 		if name := claim.Labels[v1alpha1.LabelEnsemble]; claim.Annotations[annotationCluster] == c.GetName() && name != ensembleName(c) {
 			return block(reasonExistingData, "PVC %s has this resource's data. Recreate ZooKeeperEnsemble %s with the annotation %s=%s. "+
-				"If you do not need the data, delete its PVCs.", claim.Name, name, annotationCluster, c.GetName())
+				"To start without that data, give this resource another name.", claim.Name, name, annotationCluster, c.GetName())
 		}
 	}
 	return nil

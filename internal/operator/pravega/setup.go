@@ -5,8 +5,10 @@
 package pravega
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -14,6 +16,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -32,20 +35,33 @@ import (
 // fieldOwner differs from that of the other controllers, so that they do not remove each other's fields.
 const fieldOwner = v1alpha1.FieldOwner + "-pravega"
 
-// Setup serves the resources in the given namespaces, and in none if there are none. Each namespace has its own
-// controller, which starts once the CRD and the permission to list it exist.
-func Setup(mgr ctrl.Manager, namespaces []string) error {
+// Options configure the adapter.
+type Options struct {
+	// Namespaces are those whose resources are served.
+	Namespaces []string
+	// Selector adds namespaces by their labels, unless it is nil.
+	Selector labels.Selector
+	// Resolve checks the host names, unless it is nil.
+	Resolve Resolver
+	// Mirrored is true if the operator has a mirror of the official image.
+	Mirrored bool
+}
+
+// Setup serves the resources. Without a selector, each namespace has its own controller.
+// A controller starts once the CRD and the permission to list it exist.
+func Setup(mgr ctrl.Manager, options Options) error {
 	live, err := client.New(mgr.GetConfig(), client.Options{
 		HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(), FieldOwner: fieldOwner,
 	})
 	if err != nil {
 		return err
 	}
-	r := &reconciler{Client: live, recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner)}
-	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(namespaces))) {
-		if namespace == metav1.NamespaceAll {
-			continue
-		}
+	r := &reconciler{Client: live, recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner), options: options}
+	watched := slices.Compact(slices.Sorted(slices.Values(options.Namespaces)))
+	if options.Selector != nil {
+		watched = []string{metav1.NamespaceAll}
+	}
+	for _, namespace := range watched {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(metadataList(clusterKind).GroupVersionKind())
 		if err := kube.WhenListable(mgr, list, []string{namespace}, func() error { return r.start(mgr, namespace) }); err != nil {
@@ -53,6 +69,16 @@ func Setup(mgr ctrl.Manager, namespaces []string) error {
 		}
 	}
 	return nil
+}
+
+// inScope is always true without a selector, because only the listed namespaces are watched then.
+func (r *reconciler) inScope(ctx context.Context, name string) (bool, error) {
+	if r.options.Selector == nil || slices.Contains(r.options.Namespaces, name) {
+		return true, nil
+	}
+	namespace := &corev1.Namespace{}
+	err := r.Get(ctx, client.ObjectKey{Name: name}, namespace)
+	return err == nil && r.options.Selector.Matches(labels.Set(namespace.Labels)), err
 }
 
 func (r *reconciler) start(mgr ctrl.Manager, namespace string) error {
@@ -67,8 +93,12 @@ func (r *reconciler) start(mgr ctrl.Manager, namespace string) error {
 		return err
 	}
 	affected := handler.EnqueueRequestsFromMapFunc(affectedClusters(objects))
-	return ctrl.NewControllerManagedBy(mgr).
-		Named("zookeepercluster-" + namespace).
+	builder := ctrl.NewControllerManagedBy(mgr)
+	if r.options.Selector != nil {
+		builder.WatchesRawSource(watch(objects, corev1.SchemeGroupVersion.WithKind("Namespace"), affected))
+	}
+	return builder.
+		Named(strings.TrimSuffix("zookeepercluster-"+namespace, "-")).
 		WatchesRawSource(watch(objects, clusterKind, &handler.EnqueueRequestForObject{})).
 		WatchesRawSource(watch(objects, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind), affected)).
 		WatchesRawSource(watch(objects, appsv1.SchemeGroupVersion.WithKind("StatefulSet"), affected)).
@@ -94,18 +124,20 @@ func watch(objects cache.Cache, kind schema.GroupVersionKind, h handler.EventHan
 	})
 }
 
-// affectedClusters maps an object to the resources that use its name. One that Pravega's operator may have created affects all.
+// affectedClusters maps an object to the resources that use its name. A namespace affects all in it,
+// and so does an object that Pravega's operator may have created.
 func affectedClusters(objects client.Reader) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		clusters := metadataList(clusterKind)
-		if err := objects.List(ctx, clusters); err != nil {
+		if err := objects.List(ctx, clusters, client.InNamespace(cmp.Or(o.GetNamespace(), o.GetName()))); err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "Cannot list the ZookeeperClusters")
 		}
 		var requests []reconcile.Request
 		for i := range clusters.Items {
 			c := &clusters.Items[i]
 			names := []string{c.Name, c.Annotations[annotationEnsemble], clientName(c), headlessName(c), hostalias.SliceName(headlessName(c))}
-			if slices.Contains(names, o.GetName()) || o.GetName() == owningCluster(o) || o.GetAnnotations()[annotationCluster] == c.Name {
+			affectsAll := o.GetNamespace() == "" || o.GetName() == owningCluster(o)
+			if affectsAll || slices.Contains(names, o.GetName()) || o.GetAnnotations()[annotationCluster] == c.Name {
 				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(c)})
 			}
 		}

@@ -31,7 +31,7 @@ func TestTheControllerWaitsForTheCRDAndWatches(t *testing.T) {
 		}, funcr.Options{}),
 	})
 	require.NoError(t, err)
-	require.NoError(t, Setup(mgr, []string{"forbidden", f.namespace, f.namespace}))
+	require.NoError(t, Setup(mgr, Options{Namespaces: []string{"forbidden", f.namespace, f.namespace}}))
 	stopped := make(chan error)
 	go func() { stopped <- mgr.Start(t.Context()) }()
 	t.Cleanup(func() { require.NoError(t, <-stopped) })

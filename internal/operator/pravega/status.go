@@ -60,7 +60,7 @@ func (r *reconciler) report(ctx context.Context, c *cluster, found *outcome, fai
 	served := servedCondition(found, failure)
 	own := []metav1.Condition{served}
 	if failure == nil {
-		own = append(own, fieldsCondition(found))
+		own = append(own, fieldsCondition(found, r.options.Mirrored))
 	}
 	changed := slices.DeleteFunc(own, func(next metav1.Condition) bool { return !status.set(next) })
 	// Before a migration, the status belongs to Pravega's operator, which sets no reason.
@@ -113,6 +113,11 @@ func readyCondition(found *outcome, served metav1.Condition) metav1.Condition {
 	}
 	if !found.published {
 		return kube.Condition(conditionPodsReady, false, "HostNamesPending", "Not every host name has an address yet. See the events of the headless Service.")
+	}
+	if found.unresolved != "" {
+		return kube.Condition(conditionPodsReady, false, "HostNamesPending", "The cluster's DNS does not resolve "+found.unresolved+". If this lasts, "+
+			"it does not read EndpointSlices, as kube-dns on GKE does not. Use CoreDNS. If clients use only the client Service, annotate this resource with "+
+			v1alpha1.AnnotationSkipDNSCheck+"=true.")
 	}
 	return kube.Condition(conditionPodsReady, true, v1alpha1.ReasonAsSpecified, "The ensemble runs ZooKeeper "+e.Spec.Version+".")
 }

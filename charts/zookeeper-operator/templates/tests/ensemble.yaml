@@ -47,7 +47,7 @@ spec:
     {{- toYaml $context | nindent 4 }}
   containers:
     - name: client
-      image: {{ $spec.image | default (printf "docker.io/library/zookeeper:%s" $spec.version) }}
+      image: {{ $spec.image | default (printf "%s:%s" (.Values.serverRepository | default "docker.io/library/zookeeper") $spec.version) }}
       command: [bash, -euc]
       # The Service appears when the ensemble has formed. Each call of zkCli.sh is a session of its own.
       args:
