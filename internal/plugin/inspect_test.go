@@ -69,14 +69,12 @@ func TestCommands_GoldenOutput(t *testing.T) {
 		})
 	}
 	for line, want := range map[string]string{
-		"status nobody":                      `"nobody" not found`,
-		"status pod/zk":                      "pod is not a ZooKeeperEnsemble",
-		"status zk -A":                       "not both",
-		"status zk -o tall":                  "use json, yaml, name or wide",
-		"status -v":                          "specify its name",
-		"plan -f testdata/plan-typo.yaml":    `unknown field "spec.replica"`,
-		"plan -f testdata/plan-invalid.yaml": "spec.version",
-		"plan":                               `required flag(s) "filename" not set`,
+		"status nobody":     `"nobody" not found`,
+		"status pod/zk":     "pod is not a ZooKeeperEnsemble",
+		"status zk -A":      "not both",
+		"status zk -o tall": "use json, yaml, name or wide",
+		"status -v":         "specify its name",
+		"plan":              `required flag(s) "filename" not set`,
 	} {
 		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d, and it says %q, not %q", line, got.code, got.err, want)

@@ -83,7 +83,7 @@ func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	add("cluster", inspect.NewStatusCommand(s, connect), inspect.NewWhyCommand(s, connect), inspect.NewTopCommand(s, connect), inspect.NewLogsCommand(s, connect), inspect.NewBundleCommand(s, connect))
 	add("cluster", inspect.NewClientsCommand(s, connect), inspect.NewDumpCommand(s, connect))
 	add("cluster", inspect.NewFourLetterCommands(s, connect)...)
-	add("cluster", preview.NewCommand(s, connect), inspect.NewConnectionCommand(s, connect), shell.NewCommand(s, connect), inspect.NewVersionCommand(s, connect), inspect.NewCheckCommand(s, connect))
+	add("cluster", preview.NewCommand(s, connect, config.PrintManifestErrors), inspect.NewConnectionCommand(s, connect), shell.NewCommand(s, connect), inspect.NewVersionCommand(s, connect), inspect.NewCheckCommand(s, connect))
 	add("cluster", lifecycle.NewCommands(s, connect)...)
 	add("cluster", lifecycle.NewReplaceCommand(s, connect), lifecycle.NewCleanupCommand(s, connect, data.NewVerifyCommand))
 	add("cluster", data.NewBackupCommand(s, connect), data.NewBackupsCommand(s, connect), data.NewRestoreCommand(s, connect), data.NewExportCommand(s, connect), data.NewDiffCommand(s, connect), data.NewImportCommand(s, connect))

@@ -55,6 +55,8 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery or a temporary Pod to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
+	var waiter kube.Waiter
+	waiter.AddFlag(command)
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		s := s.For(c.Target)
 		if !slices.Contains([]string{"", "disk", archiveName}, o.from) {
@@ -68,13 +70,17 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			return err
 		case deleted && o.from+o.identitySecret != "":
 			return fmt.Errorf("--from and --identity-secret need a running ensemble; omit them to recover the PVCs of %s/%s, or use %s", c.Namespace, name, c.Target.ZK("restore", name))
+		case deleted && command.Flags().Changed("wait"):
+			return fmt.Errorf("--wait needs an ensemble; omit it to recover the PVCs of %s/%s", c.Namespace, name)
 		case deleted:
 			return o.recreatePVCs(ctx, s, c, name)
 		case len(o.volumes) > 0:
 			return fmt.Errorf("--volumes is only for a deleted ensemble, and %s/%s exists", c.Namespace, name)
-		default:
-			return o.run(ctx, s, c, name)
 		}
+		if err := o.run(ctx, s, c, name); err != nil || o.dryRun {
+			return err
+		}
+		return waiter.Until(ctx, s, c, name, kube.ExplicitTimeout(command))
 	})
 }
 

@@ -84,6 +84,8 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		"(default: true under another name or namespace, or if --store was written in the last 15 minutes)")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before creating the ensemble or replacing its data")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only verify the backup, and print the manifest of a new ensemble for it")
+	var waiter kube.Waiter
+	waiter.AddFlag(command)
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		s := s.For(c.Target)
 		o.timeoutSet, o.asCopySet = command.Flags().Changed("timeout"), command.Flags().Changed("copy")
@@ -91,7 +93,10 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if err = cmp.Or(o.check(), err); err != nil {
 			return err
 		}
-		return o.run(ctx, s, c, arguments[0], point)
+		if err := o.run(ctx, s, c, arguments[0], point); err != nil || o.dryRun {
+			return err
+		}
+		return waiter.Until(ctx, s, c, arguments[0], kube.ExplicitTimeout(command))
 	})
 }
 

@@ -173,9 +173,13 @@ func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOp
 		if c.Status == metav1.ConditionTrue {
 			ready++
 		}
+		since := c.LastTransitionTime
+		if available := kube.ConditionOf(e, v1alpha1.ConditionAvailable); available.Reason == c.Reason { // an outage can be much shorter than the change around it
+			since = available.LastTransitionTime
+		}
 		s.Target.Namespace, s.Target.Ensemble = e.Namespace, e.Name
 		o.row(table, []string{
-			e.Namespace, e.Name, cli.OrDash(e.Status.ReadyVoters), cli.OrDash(c.Reason), s.Age(c.LastTransitionTime),
+			e.Namespace, e.Name, cli.OrDash(e.Status.ReadyVoters), cli.OrDash(c.Reason), s.Age(since),
 			cli.OrDash(e.Status.Leader), cli.OrDash(cmp.Or(e.Status.Version, e.Spec.Version)),
 		}, string(kube.ConditionOf(e, v1alpha1.ConditionAvailable).Status), cli.OrDash(s.Target.Qualify(e.Status.Activity)))
 	}

@@ -44,8 +44,16 @@ func writeWhy(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) error {
 		return fmt.Sprintf("%s for %s\n\n%s", p.Paint(cli.Bold, c.Reason), s.Age(c.LastTransitionTime), s.Wrap(c.Message, ""))
 	}
 	paragraphs := []string{heading(ready)}
-	if meaning, known := reasons.Text(s, ready.Reason); known && (ready.Status != metav1.ConditionTrue || e.Migrating()) {
-		paragraphs = append(paragraphs, meaning)
+	switch meaning, known := reasons.Text(s, ready.Reason); {
+	case e.Status.Progress != "" && ready.Reason != kube.NotObserved:
+		paragraphs = []string{p.Paint(cli.Bold, e.Status.Progress), s.Wrap(strings.TrimPrefix(ready.Message, e.Status.Progress+": "), ""), "The change goes as planned, and needs no action."}
+	case ready.Status == metav1.ConditionFalse:
+		paragraphs[0] = fmt.Sprintf("%s (%s)\n\n%s", p.Paint(cli.Bold, ready.Reason), unreadyFor(s, e), s.Wrap(ready.Message, ""))
+		fallthrough
+	case ready.Status != metav1.ConditionTrue || e.Migrating():
+		if known {
+			paragraphs = append(paragraphs, meaning)
+		}
 	}
 	for _, note := range memberNotes(s, e) {
 		paragraphs = append(paragraphs, wrapNote(s, note))
@@ -58,4 +66,13 @@ func writeWhy(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) error {
 	}
 	_, err := fmt.Fprintln(s.Out, strings.Join(paragraphs, "\n\n"))
 	return err
+}
+
+// unreadyFor says how long each condition has been false. The reason can have changed since.
+func unreadyFor(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) string {
+	text := "not ready for " + s.Age(kube.ConditionOf(e, v1alpha1.ConditionReady).LastTransitionTime)
+	if available := kube.ConditionOf(e, v1alpha1.ConditionAvailable); available.Status == metav1.ConditionFalse {
+		text += ", not available for " + s.Age(available.LastTransitionTime)
+	}
+	return text
 }

@@ -45,3 +45,21 @@ func TestWhyAndStatus_ShowCausesOfAReadyEnsemble(t *testing.T) {
 		}
 	}
 }
+
+func TestWhy_GivesAdviceOnlyOutsideAPlannedChange(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
+	lost := func(kind string, ago time.Duration) metav1.Condition {
+		return metav1.Condition{Type: kind, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonQuorumLost, LastTransitionTime: metav1.NewTime(now.Add(-ago))}
+	}
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	e.Status.Conditions = []metav1.Condition{lost(v1alpha1.ConditionReady, 3*time.Minute), lost(v1alpha1.ConditionAvailable, 2*time.Second)}
+	for progress, want := range map[string]string{"": "not ready for 3m, not available for 2s", "Rolling update, member 3 of 3": "needs no action"} {
+		var out strings.Builder
+		e.Status.Progress = progress
+		err := writeWhy(cli.Streams{Out: &out, Now: func() time.Time { return now }}, e)
+		if advises := strings.Contains(out.String(), "What you can do"); err != nil || !strings.Contains(out.String(), want) || advises != (progress == "") {
+			t.Errorf("%v:\n%s", err, &out)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/util/retry"
@@ -17,6 +18,7 @@ import (
 // operation is a command that changes one field of one ensemble.
 type operation struct {
 	use, short, long string
+	immediate        bool // the command starts nothing to wait for
 	flags            func(*cobra.Command)
 	prepare          func(cli.Target, *v1alpha1.ZooKeeperEnsemble) (change, error)
 }
@@ -32,7 +34,7 @@ func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 			prepare: approve,
 		},
 		{
-			use: "pause NAME", short: "Pause rolling updates",
+			use: "pause NAME", short: "Pause rolling updates", immediate: true,
 			long:    "Pause rolling updates, including one in progress. The operator still repairs members that are down.",
 			prepare: func(t cli.Target, e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(t, e, true), nil },
 		},
@@ -74,6 +76,8 @@ func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 
 func newCommand(s cli.Streams, connect kube.Connector, c operation) *cobra.Command {
 	var yes bool
+	var waiter kube.Waiter
+	var timeout time.Duration
 	dryRun := "none"
 	command := &cobra.Command{
 		Use: c.use, Short: c.short, Long: c.long, Args: cobra.ExactArgs(1),
@@ -81,6 +85,10 @@ func newCommand(s cli.Streams, connect kube.Connector, c operation) *cobra.Comma
 	}
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not prompt for confirmation")
 	command.Flags().StringVar(&dryRun, "dry-run", dryRun, "none, client (only print the change) or server (also validate it on the API server)")
+	if !c.immediate {
+		waiter.AddFlag(command)
+		command.Flags().DurationVar(&timeout, "timeout", 0, "how long --wait waits (default: no limit)")
+	}
 	if c.flags != nil {
 		c.flags(command)
 	}
@@ -96,7 +104,10 @@ func newCommand(s cli.Streams, connect kube.Connector, c operation) *cobra.Comma
 		if err != nil {
 			return err
 		}
-		return applyChange(ctx, s, target, e, change, dryRun, yes)
+		if err := applyChange(ctx, s, target, e, change, dryRun, yes); err != nil || dryRun != "none" {
+			return err
+		}
+		return waiter.Until(ctx, s, target, e.Name, timeout)
 	})
 }
 

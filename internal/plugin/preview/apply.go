@@ -37,7 +37,7 @@ func parseManifests(text string) ([]*unstructured.Unstructured, error) {
 		}
 		unknown, err := kjson.UnmarshalStrict(text, &v1alpha1.ZooKeeperEnsemble{})
 		if err := errors.Join(append(unknown, err)...); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%w: %w", errInvalid, err)
 		}
 		manifest := &unstructured.Unstructured{}
 		if err := manifest.UnmarshalJSON(text); err != nil {

@@ -29,6 +29,8 @@ type forecast struct {
 	Profile []workload.ProfileSetting `json:"profile,omitempty"`
 	// Rejected is why the operator would reject the spec.
 	Rejected string `json:"refused,omitempty"`
+	// PodRefused is why the API server would refuse the members' new Pods.
+	PodRefused string `json:"podRefused,omitempty"`
 	// NotReady is why the ensemble is not ready before the change.
 	NotReady string `json:"now,omitempty"`
 	// Starts is true if the change starts a stopped ensemble.
@@ -53,9 +55,9 @@ type step struct {
 	description string
 }
 
-// isDisruptive reports whether any step affects clients.
+// isDisruptive reports whether any step affects clients, now or once a Secret exists.
 func (f *forecast) isDisruptive() bool {
-	return slices.ContainsFunc(f.Steps, func(s step) bool { return s.Clients != "" })
+	return f.FinalReason == v1alpha1.ReasonCertificateInvalid || slices.ContainsFunc(f.Steps, func(s step) bool { return s.Clients != "" })
 }
 
 // buildForecast applies a manifest as a dry run, and runs the planner on the result.
@@ -73,6 +75,10 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 		return nil, err
 	}
 	f.Warnings = append(view.config.Warnings(), accessWarnings(current, next)...)
+	missing := missingReferences(ctx, c, next)
+	for _, r := range missing {
+		f.Warnings = append(f.Warnings, r.warning())
+	}
 	if f.Rejected = view.rejection(); f.Rejected != "" {
 		return f, nil
 	}
@@ -87,6 +93,13 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	if view.otherVersion {
 		f.Warnings = append(f.Warnings, "The operator and this kubectl zk have different versions, so restarts are predicted from the spec change alone")
 	}
+	var pods map[string]*corev1.Pod
+	if current != nil {
+		pods, _ = c.ListPods(ctx, current) // without permission to list Pods there is no check and no estimate
+		f.PodRefused = view.podRefusal(ctx, c, o, pods)
+		o.Update.PodRefused = f.PodRefused != ""
+		o.Update.SecretInvalid = slices.ContainsFunc(missing, func(r reference) bool { return r.field == tlsSecretField })
+	}
 	steps, last := view.forecast(o)
 	for _, s := range steps {
 		f.Steps = append(f.Steps, stepOf(next, s, o, view.omitsElectionSnapshot()))
@@ -94,7 +107,6 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
 	if current != nil {
 		f.Warnings = append(f.Warnings, view.unsavedDataNotes(o, steps)...)
-		pods, _ := c.ListPods(ctx, current) // without permission to list Pods there is no estimate
 		f.Restarts = estimateRestartTime(f.Steps, pods)
 	}
 	return f, nil

@@ -145,6 +145,7 @@ func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Conf
 		RequestCap: s.requestCap(config),
 	}
 	if set != nil {
+		in.AgentImage, in.ServerRepository = workload.ImagesOf(set)
 		in.Life = workload.LifeOf(&set.Spec.Template.Spec)
 		in.SuperuserHash = set.Spec.Template.Annotations[workload.SuperuserHashAnnotation]
 		in.CredentialsHash = set.Spec.Template.Annotations[workload.CredentialsHashAnnotation]

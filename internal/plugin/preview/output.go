@@ -50,6 +50,9 @@ func forecastText(s cli.Streams, f *forecast) string {
 		fmt.Fprintf(&b, "\n%s\n", s.Wrap("The operator would reject this spec and change nothing: "+f.Rejected, ""))
 		return b.String()
 	}
+	if f.PodRefused != "" {
+		fmt.Fprintf(&b, "\n%s\n", s.Wrap("The API server would refuse the new Pods: "+f.PodRefused, ""))
+	}
 	if f.NotReady != "" {
 		fmt.Fprintf(&b, "\n%s\n", s.Wrap("The ensemble is not ready; the steps begin when every member is healthy. "+f.NotReady, ""))
 	}
