@@ -92,7 +92,7 @@ func TestRealWatchLeakIsMeasuredAndDiagnosed(t *testing.T) {
 		t.Fatal("the heap was not exhausted")
 	}
 	m.awaitExit()
-	if !regexp.MustCompile(`HeapExhausted: .* znodes \(0 MiB\), \d{3} watches \(\d\d MiB\) and \d connections`).MatchString(m.OutputFrom(0)) {
+	if !regexp.MustCompile(`HeapExhausted: .*; \d{3} watches last used about \d\d of \d\d MiB: .* --sort-by watches`).MatchString(m.OutputFrom(0)) {
 		t.Error(m.Tail())
 	}
 }
