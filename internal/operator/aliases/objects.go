@@ -88,8 +88,8 @@ func (s *aliasSet) slice(addresses []string) *discoveryv1ac.EndpointSliceApplyCo
 		slice.WithPorts(discoveryv1ac.EndpointPort().WithName(s.portName(port)).WithPort(port).WithProtocol(corev1.ProtocolTCP))
 	}
 	active := hostalias.Active(s.headless)
-	for i, host := range s.Hosts {
-		slice.WithEndpoints(discoveryv1ac.Endpoint().WithHostname(host).WithAddresses(addresses[i]).
+	for i, address := range addresses {
+		slice.WithEndpoints(discoveryv1ac.Endpoint().WithHostname(s.Hosts[i]).WithAddresses(address).
 			WithConditions(discoveryv1ac.EndpointConditions().WithReady(active).WithServing(active)))
 	}
 	return slice

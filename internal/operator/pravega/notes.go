@@ -25,7 +25,7 @@ func fieldsCondition(found *outcome, mirrored bool) metav1.Condition {
 	// The Services honour any client port, and the translation does not know the ensemble's version.
 	port := slices.IndexFunc(found.spec.Ports, func(p corev1.ContainerPort) bool { return p.Name == "client" })
 	for _, note := range found.translation.notes {
-		switch repository := note.Key == "spec.image" || note.Key == "spec.image.repository"; {
+		switch repository := slices.Contains([]string{"spec.image", "spec.image.repository"}, note.Key); {
 		case note.Key == fmt.Sprintf("spec.ports[%d]", port), note.Key == "spec.image.tag":
 		case repository && (mirrored || spec.Image != ""):
 			others = append(others, note.Key+": Members run the ensemble's spec.image, or the operator's serverRepository.")

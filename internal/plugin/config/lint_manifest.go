@@ -160,8 +160,8 @@ func (m *manifestEnsemble) decode() bool {
 func schemaFix(path string) string {
 	name, isTopLevel := strings.CutPrefix(path, "spec.")
 	for section, fields := range map[string]reflect.Type{"pod": reflect.TypeFor[v1alpha1.PodTemplate](), "placement": reflect.TypeFor[v1alpha1.Placement]()} {
-		for i := range fields.NumField() {
-			if tag, _, _ := strings.Cut(fields.Field(i).Tag.Get("json"), ","); isTopLevel && tag == name {
+		for field := range fields.Fields() {
+			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); isTopLevel && tag == name {
 				return "Move it to spec." + section + "." + name + "."
 			}
 		}

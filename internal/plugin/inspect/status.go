@@ -131,6 +131,15 @@ func printObject(s cli.Streams, o client.Object, output string) error {
 	}
 }
 
+// statusSince returns when the reason of Ready began to apply. An outage can be much shorter than the change around it.
+func statusSince(e *v1alpha1.ZooKeeperEnsemble) metav1.Time {
+	ready := kube.ConditionOf(e, v1alpha1.ConditionReady)
+	if available := kube.ConditionOf(e, v1alpha1.ConditionAvailable); available.Reason == ready.Reason {
+		return available.LastTransitionTime
+	}
+	return ready.LastTransitionTime
+}
+
 func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOptions) error {
 	namespace := c.Namespace
 	if o.allNamespaces {
@@ -173,13 +182,9 @@ func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOp
 		if c.Status == metav1.ConditionTrue {
 			ready++
 		}
-		since := c.LastTransitionTime
-		if available := kube.ConditionOf(e, v1alpha1.ConditionAvailable); available.Reason == c.Reason { // an outage can be much shorter than the change around it
-			since = available.LastTransitionTime
-		}
 		s.Target.Namespace, s.Target.Ensemble = e.Namespace, e.Name
 		o.row(table, []string{
-			e.Namespace, e.Name, cli.OrDash(e.Status.ReadyVoters), cli.OrDash(c.Reason), s.Age(since),
+			e.Namespace, e.Name, cli.OrDash(e.Status.ReadyVoters), cli.OrDash(c.Reason), s.Age(statusSince(e)),
 			cli.OrDash(e.Status.Leader), cli.OrDash(cmp.Or(e.Status.Version, e.Spec.Version)),
 		}, string(kube.ConditionOf(e, v1alpha1.ConditionAvailable).Status), cli.OrDash(s.Target.Qualify(e.Status.Activity)))
 	}

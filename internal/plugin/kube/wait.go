@@ -48,7 +48,7 @@ func (w *Waiter) Until(ctx context.Context, s cli.Streams, c *Cluster, name stri
 	began, printed := s.Now(), ""
 	for moving := began; ; {
 		e, err := c.GetEnsemble(ctx, name)
-		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
+		if isPermanent(err) {
 			return err
 		}
 		ready := ConditionOf(e, v1alpha1.ConditionReady)
@@ -73,6 +73,10 @@ func (w *Waiter) Until(ctx context.Context, s cli.Streams, c *Cluster, name stri
 		case <-time.After(time.Second):
 		}
 	}
+}
+
+func isPermanent(err error) bool {
+	return apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
 }
 
 func progressLine(e *v1alpha1.ZooKeeperEnsemble, ready metav1.Condition) string {

@@ -98,7 +98,7 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 		pods, _ = c.ListPods(ctx, current) // without permission to list Pods there is no check and no estimate
 		f.PodRefused = view.podRefusal(ctx, c, o, pods)
 		o.Update.PodRefused = f.PodRefused != ""
-		o.Update.SecretInvalid = slices.ContainsFunc(missing, func(r reference) bool { return r.field == tlsSecretField })
+		o.Update.SecretInvalid = slices.ContainsFunc(missing, func(r reference) bool { return r.field == certificateField })
 	}
 	steps, last := view.forecast(o)
 	for _, s := range steps {

@@ -13,8 +13,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
-// tlsSecretField names the Secret without which a rolling update waits.
-const tlsSecretField = "spec.tls.client.secretName"
+// certificateField names the Secret without which a rolling update waits.
+const certificateField = "spec.tls.client.secretName"
 
 // reference is an object that a field of the spec names.
 type reference struct {
@@ -33,7 +33,7 @@ func referencesOf(s *v1alpha1.ZooKeeperEnsembleSpec) []reference {
 		all = append(all, reference{"spec.storage.log.storageClassName", "StorageClass", *log.StorageClassName})
 	}
 	if tls := s.TLS.Client; tls != nil && tls.Mode != v1alpha1.ClientTLSDisabled {
-		all = append(all, reference{tlsSecretField, "Secret", tls.SecretName})
+		all = append(all, reference{certificateField, "Secret", tls.SecretName})
 		if tls.ClientCAs != nil {
 			all = append(all, reference{"spec.tls.client.clientCAs", cmp.Or(string(tls.ClientCAs.Kind), "ConfigMap"), tls.ClientCAs.Name})
 		}

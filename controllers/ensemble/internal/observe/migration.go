@@ -33,7 +33,7 @@ func (ob *Observer) observeMigration(ctx context.Context, snap *state.Snapshot) 
 	if m.SourceObjects, err = facts.ReadSource(ctx, ob.Live, e.Namespace, m.Source, snap.MembersRecord); err != nil {
 		return err
 	}
-	f.Migration, m.Source.Labels = facts.Migration(e, m.Source, m.SourceObjects), m.SourceObjects.Labels
+	f.Migration, m.Source.Labels = facts.Migration(e, m.Source, m.SourceObjects), m.Labels
 	if begins {
 		return ob.checkSource(ctx, snap)
 	}

@@ -63,13 +63,18 @@ func (c *treeCheck) hasReported(pod string) bool {
 	return slices.ContainsFunc(c.unconfirmed, func(r v1alpha1.DifferenceReport) bool { return r.Pod == pod })
 }
 
-// trackEvidence records whether a comparison has confirmed the dispute, or else the reports that it rests on.
-func (c *treeCheck) trackEvidence(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
+// trackConfirmation records when a comparison has confirmed the dispute, until another one clears it.
+func (c *treeCheck) trackConfirmation() {
 	if compared := c.last != nil && c.last.failure() == ""; compared && !c.disputed { // an override alone repairs nothing
 		c.confirmed = time.Time{}
 	} else if c.disputed && c.confirmed.IsZero() && c.last != nil && c.last.differs() {
 		c.confirmed = c.last.ended.Truncate(time.Second)
 	}
+}
+
+// trackEvidence records whether a comparison has confirmed the dispute, or else the reports that it rests on.
+func (c *treeCheck) trackEvidence(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
+	c.trackConfirmation()
 	overridden := snap.Facts.DataAccepted && !c.disputed
 	switch {
 	case !c.confirmed.IsZero(), overridden, c.refutesReports(snap):

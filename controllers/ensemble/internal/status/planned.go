@@ -105,10 +105,16 @@ func onlyPlannedDisruption(snap *state.Snapshot, d plan.Decision) bool {
 	if !electing && !slices.Contains(electionReasons, d.Reason) {
 		return replaced <= 1 && slices.Contains(updateReasons, d.Reason)
 	}
+	return replaced <= 1 && (leaderReplaced || expectsElection(snap))
+}
+
+// expectsElection reports whether the previous status announced a handover, or a planned election that is not late yet.
+func expectsElection(snap *state.Snapshot) bool {
+	previous := &snap.Ensemble.Status
 	handedOver := kube.ConditionIn(previous.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonLeaderHandover
 	availableChanged := kube.ConditionIn(previous.Conditions, v1alpha1.ConditionAvailable).LastTransitionTime.Time
 	continues := previous.Progress != "" && snap.Clock.Since(availableChanged) < MaxElection
-	return replaced <= 1 && (leaderReplaced || handedOver || continues)
+	return handedOver || continues
 }
 
 // updateProgress names the member that is being replaced, or the next one.

@@ -24,7 +24,7 @@ func (p *Proposal) carryLabels(snap *state.Snapshot) {
 		_, selected := set.Selector.MatchLabels[key]
 		return selected || convert.IsReservedLabel(key) || installationLabel.MatchString(key)
 	})
-	selectors := []*metav1.LabelSelector{set.Selector}
+	selectors := append(make([]*metav1.LabelSelector, 0, 1+len(snap.Services)+len(snap.Budgets)+len(snap.Policies)), set.Selector)
 	for i := range snap.Services {
 		selectors = append(selectors, state.SelectorOf(&snap.Services[i]))
 	}
