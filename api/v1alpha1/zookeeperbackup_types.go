@@ -34,7 +34,7 @@ type ZooKeeperBackup struct {
 
 	// status is the observed state of the backup.
 	// +optional
-	// +kubebuilder:default={conditions: {{type: "Reconciling", status: "True", reason: "Pending", message: "Waiting for the operator", lastTransitionTime: "1970-01-01T00:00:00Z"}}}
+	// +default={"conditions": [{"type": "Reconciling", "status": "True", "reason": "Pending", "message": "Waiting for the operator", "lastTransitionTime": "1970-01-01T00:00:00Z"}]}
 	Status ZooKeeperBackupStatus `json:"status,omitzero"`
 }
 

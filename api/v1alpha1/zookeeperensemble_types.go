@@ -40,7 +40,7 @@ type ZooKeeperEnsemble struct {
 
 	// status is the most recently observed state of the ensemble.
 	// +optional
-	// +kubebuilder:default={observedGeneration: 0}
+	// +default={"observedGeneration": 0}
 	Status ZooKeeperEnsembleStatus `json:"status,omitzero"`
 }
 

@@ -32,7 +32,7 @@ type ZooKeeperRestore struct {
 
 	// status is the observed progress of the restore.
 	// +optional
-	// +kubebuilder:default={conditions: {{type: "Reconciling", status: "True", reason: "Pending", message: "Waiting for the operator", lastTransitionTime: "1970-01-01T00:00:00Z"}}}
+	// +default={"conditions": [{"type": "Reconciling", "status": "True", "reason": "Pending", "message": "Waiting for the operator", "lastTransitionTime": "1970-01-01T00:00:00Z"}]}
 	Status ZooKeeperRestoreStatus `json:"status,omitzero"`
 }
 

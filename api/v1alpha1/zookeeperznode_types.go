@@ -32,7 +32,7 @@ type ZooKeeperZnode struct {
 
 	// status is the most recently observed state of the znode.
 	// +optional
-	// +kubebuilder:default={observedGeneration: 0}
+	// +default={"observedGeneration": 0}
 	Status ZooKeeperZnodeStatus `json:"status,omitzero"`
 }
 
