@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
@@ -105,16 +107,17 @@ func onlyPlannedDisruption(snap *state.Snapshot, d plan.Decision) bool {
 	if !electing && !slices.Contains(electionReasons, d.Reason) {
 		return replaced <= 1 && slices.Contains(updateReasons, d.Reason)
 	}
-	return replaced <= 1 && (leaderReplaced || expectsElection(snap))
+	return replaced <= 1 && (leaderReplaced || expectsElection(snap, d))
 }
 
 // expectsElection reports whether the previous status announced a handover, or a planned election that is not late yet.
-func expectsElection(snap *state.Snapshot) bool {
+func expectsElection(snap *state.Snapshot, d plan.Decision) bool {
 	previous := &snap.Ensemble.Status
 	handedOver := kube.ConditionIn(previous.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonLeaderHandover
-	availableChanged := kube.ConditionIn(previous.Conditions, v1alpha1.ConditionAvailable).LastTransitionTime.Time
-	continues := previous.Progress != "" && snap.Clock.Since(availableChanged) < MaxElection
-	return handedOver || continues
+	available := kube.ConditionIn(previous.Conditions, v1alpha1.ConditionAvailable)
+	continues := previous.Progress != "" && snap.Clock.Since(available.LastTransitionTime.Time) < MaxElection
+	memberFails := d.Reason == plan.NotCommitting && available.Status == metav1.ConditionTrue
+	return handedOver || (continues && !memberFails)
 }
 
 // updateProgress names the member that is being replaced, or the next one.
