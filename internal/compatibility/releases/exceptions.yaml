@@ -107,3 +107,35 @@
   differences:
     - "ZooKeeperEnsemble.spec.bootstrap: new rule (has(self.from) && self.from == 'Ensemble') == has(self.ensemble)"
     - 'ZooKeeperEnsemble.spec.bootstrap: new rule !has(oldSelf.ensemble) || *'
+
+- release: fa7494f
+  gate: crd
+  reason: The default makes Helm and kstatus wait for the operator's first status, which replaces it. No manifest is affected.
+  differences:
+    - 'ZooKeeperEnsemble.status: default changed from null to *'
+
+- release: e89f0bc
+  gate: crd
+  reason: The default makes Helm and kstatus wait for the operator's first status, which replaces it. No manifest is affected.
+  differences:
+    - 'ZooKeeperBackup.status: default changed from null to *'
+    - 'ZooKeeperEnsemble.status: default changed from null to *'
+    - 'ZooKeeperRestore.status: default changed from null to *'
+
+- release: "6514081"
+  gate: crd
+  reason: The default makes Helm and kstatus wait for the operator's first status, which replaces it. No manifest is affected.
+  differences:
+    - 'ZooKeeperBackup.status: default changed from null to *'
+    - 'ZooKeeperEnsemble.status: default changed from null to *'
+    - 'ZooKeeperRestore.status: default changed from null to *'
+    - 'ZooKeeperZnode.status: default changed from null to *'
+
+- release: 33b2af9
+  gate: crd
+  reason: The default makes Helm and kstatus wait for the operator's first status, which replaces it. No manifest is affected.
+  differences:
+    - 'ZooKeeperBackup.status: default changed from null to *'
+    - 'ZooKeeperEnsemble.status: default changed from null to *'
+    - 'ZooKeeperRestore.status: default changed from null to *'
+    - 'ZooKeeperZnode.status: default changed from null to *'
