@@ -28,6 +28,7 @@ func everything(visit func(*Observation) (goOn bool)) {
 		{times(3, failingMembers()), repairing(3)[:2]},
 		{append(times(1, rollers()), failingObservers()), repairingObservers()},
 		{times(1, rollers()), append(rolling(1), unprovedIn(whole(1)))},
+		{times(1, rollers()), []Observation{podRefusedIn(whole(1))}},
 		{append([][]Member{rollers()}, watchers()), watching()},
 		{times(1, kinds()), contexts()},
 		{[][]Member{{{Pod: Present, Health: Leading, Revision: Current}}, {{Pod: Present, Health: Following, Revision: Current}}, kinds()}, changing()},
@@ -77,6 +78,11 @@ func encrypting() []Observation {
 	changes, invalid, open := whole(1), whole(1), whole(1)
 	changes.EncryptionChanges, invalid.CertificateInvalid, open.RestartNeeded = true, true, true
 	return append(closing(1), changes, invalid, open)
+}
+
+func podRefusedIn(o Observation) Observation {
+	o.Update.PodRefused = true
+	return o
 }
 
 // unprovedIn is an observation in which nothing is committed through the first

@@ -208,7 +208,8 @@ func stopped(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop }
 func TestPlaintextPortStaysOpenWithoutValidCertificate(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(1)
+	e := h.createEnsemble(1, offersTLS)
+	h.awaitNotReady(e, v1alpha1.ReasonCertificateInvalid)
 	h.change(e, requiresTLS)
 	h.awaitNotReady(e, v1alpha1.ReasonCertificateInvalid)
 	h.AfterTurns(func() {

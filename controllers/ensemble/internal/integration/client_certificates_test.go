@@ -230,6 +230,14 @@ func TestCertManagerCertificateLifecycle(t *testing.T) {
 	h.expectSamePods(before)
 
 	h.deleteObject(name, &corev1.Secret{})
+	h.Eventually("the Certificate is requested", func() bool { return h.Read(name, certificate) })
+	h.awaitNotReady(e, v1alpha1.ReasonCertificateInvalid)
+	h.expectSamePods(before)
+	valid := &corev1.Secret{}
+	h.Read(simulator.UserSecret, valid)
+	h.Must(h.Create(t.Context(), &corev1.Secret{Data: valid.Data, ObjectMeta: metav1.ObjectMeta{
+		Namespace: h.Namespace, Name: name, Annotations: map[string]string{"cert-manager.io/certificate-name": name},
+	}}))
 	h.AwaitSettled(e)
 	// It is restored without its owner, and a user gave it a duration.
 	h.Must(h.Patch(t.Context(), certificate, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"ownerReferences":null},"spec":{"duration":"24h"}}`))))

@@ -159,7 +159,10 @@ func (h *migrationHarness) expectSource(want bool) {
 	record, policy := &corev1.ConfigMap{}, &networkingv1.NetworkPolicy{}
 	h.Read(workload.FormationName("zk"), record)
 	h.Read("zk", policy)
-	if strings.Contains(record.String(), "old-0") != want || strings.Contains(policy.String(), "old-0") != want || record.Data[agentapi.FormationStateKey] != "closed" {
+	admitted := slices.ContainsFunc(policy.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
+		return len(rule.From) == 1 && rule.From[0].PodSelector != nil && rule.From[0].PodSelector.MatchLabels["source"] == "old"
+	})
+	if strings.Contains(record.String(), "old-0") != want || admitted != want || record.Data[agentapi.FormationStateKey] != "closed" {
 		h.Errorf("the source is expected: %t; the record is %v, and the policy %v", want, record.Data, policy.Spec.String())
 	}
 }
