@@ -3,7 +3,7 @@
 # loopback; e2e/bench/sizing says how. It needs 6 GiB of memory, and prints the table of
 # docs/operations/sizing.md.
 #
-#   hack/lib/sizing.sh [-znodes N,N] [-data BYTES] [-writes N] [-rolls N] [-collectors N]
+#   hack/lib/sizing.sh [-znodes N,N] [-data BYTES] [-writes N] [-rolls N] [-collectors N] [-operations]
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 

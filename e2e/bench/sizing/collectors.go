@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -121,8 +120,8 @@ func growTree(ctx context.Context, conn *zk.Conn, dataBytes int) ([]time.Duratio
 // peakMemory returns the most resident memory of any server and its agent.
 func (e *ensemble) peakMemory(ctx context.Context) (peak int64, err error) {
 	for _, m := range e.members {
-		pid, errPid := os.ReadFile(m.path(pidFile))
-		server, errServer := peakOf(strings.TrimSpace(string(pid)))
+		pid, errPid := m.serverPID()
+		server, errServer := peakOf(pid)
 		if err := errors.Join(errPid, errServer, m.notePeak(ctx)); err != nil {
 			return 0, err
 		}

@@ -17,12 +17,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// ensemble is three members, and the files that the operator would mount for them.
+// ensemble is three members at first, and the files that the operator would mount for them.
 type ensemble struct {
-	members []*member
-	mounts  string
+	members                  []*member
+	folder, mounts, password string
+	prefix                   string // of the members' addresses
+	agent, agentFlag         string
 }
 
 // newEnsemble writes the mounted files, and starts no member.
@@ -34,23 +37,33 @@ func newEnsemble(o *options, folder string, heapMiB int, agentFlag string) (*ens
 		return nil, err
 	}
 	jvm.Flags = append(jvm.Flags, o.jvmFlags...)
-	e, servers := &ensemble{mounts: filepath.Join(folder, "mounts")}, ""
-	for i := range 3 {
-		m := &member{ordinal: i, host: fmt.Sprintf("%s.%d", prefix, i+1), folder: filepath.Join(folder, fmt.Sprint("zk-", i)), mounts: e.mounts, program: agent}
-		m.flag = agentFlag
-		e.members = append(e.members, m)
-		servers += fmt.Sprintf("server.%d=%s:%d:participant;%s\n", i+1, m.addr(agentapi.QuorumPort), agentapi.ElectionPort, m.clientAddr())
-		config := fmt.Sprintf("%sdataDir=%s\ndataLogDir=%[2]s\n", workload.Defaults().Render(), m.path("data"))
-		if err := e.mount(filepath.Join(m.configMount(), agentapi.ZooCfg), config); err != nil {
+	e := &ensemble{folder: folder, mounts: filepath.Join(folder, "mounts"), password: rand.Text(), prefix: prefix, agent: agent, agentFlag: agentFlag}
+	var servers zkconfig.Membership
+	for range 3 {
+		m, err := e.addMember()
+		if err != nil {
 			return nil, err
 		}
+		servers.Servers = append(servers.Servers, m.line())
 	}
 	return e, errors.Join(
 		e.mount("server", jvm.Script("echo $$ >"+pidFile)),
-		e.mount("superuser/"+agentapi.Digest, agentapi.SuperuserDigest(rand.Text())),
+		e.mount("superuser/"+agentapi.Digest, agentapi.SuperuserDigest(e.password)),
 		e.mount("formation/"+agentapi.FormationStateKey, string(agentapi.FormationClosed)),
-		e.mount("formation/"+agentapi.FormationServersKey, servers),
+		e.mount("formation/"+agentapi.FormationServersKey, servers.Lines()),
 	)
+}
+
+// addMember configures the next ordinal, and does not start it.
+func (e *ensemble) addMember() (*member, error) {
+	i := len(e.members)
+	m := &member{
+		ordinal: i, host: fmt.Sprintf("%s.%d", e.prefix, i+1), folder: filepath.Join(e.folder, fmt.Sprint("zk-", i)),
+		mounts: e.mounts, program: e.agent, flag: e.agentFlag,
+	}
+	e.members = append(e.members, m)
+	config := fmt.Sprintf("%sdataDir=%s\ndataLogDir=%[2]s\n", workload.Defaults().Render(), m.path("data"))
+	return m, e.mount(filepath.Join(m.configMount(), agentapi.ZooCfg), config)
 }
 
 func (e *ensemble) mount(name, content string) error {

@@ -25,10 +25,14 @@ type options struct {
 	sizes                string
 	dataBytes, writes    int
 	rolls, collectors    int
+	operations           bool
 	jvmFlags             []string
 }
 
 func main() {
+	if hosts := os.Getenv(envPluginHosts); hosts != "" {
+		os.Exit(runPlugin(hosts))
+	}
 	var o options
 	flag.StringVar(&o.agent, "agent", "bin/zookeeper-agent", "the agent's `program`")
 	flag.StringVar(&o.jars, "jars", "", "`folder` with the server and its libraries")
@@ -38,6 +42,7 @@ func main() {
 	flag.IntVar(&o.writes, "writes", 20_000, "`number` of transactions in the log that a restarted server replays")
 	flag.IntVar(&o.rolls, "rolls", 0, "measure only leader changes, in this `number` of updates with and without the launcher")
 	flag.IntVar(&o.collectors, "collectors", 0, "compare only garbage collectors and initial heaps, in this `number` of rounds")
+	flag.BoolVar(&o.operations, "operations", false, "measure the time and memory of each operation instead, while clients write")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM) //nolint:forbidigo // The root of all contexts.
 	err := run(ctx, os.Stdout, &o)
@@ -61,6 +66,9 @@ func run(ctx context.Context, out io.Writer, o *options) error {
 	}
 	if o.rolls > 0 {
 		return compareElections(ctx, out, o, sizes)
+	}
+	if o.operations {
+		return measureOperations(ctx, out, o, sizes)
 	}
 	fmt.Fprint(out, tableHead)
 	var exceeded []error

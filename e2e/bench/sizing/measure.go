@@ -153,34 +153,43 @@ func checkWrites(ctx context.Context, m *member, writers []*load.Writer) error {
 	return nil
 }
 
-// measureResync gives a follower an empty volume, and measures from its start until it votes.
 func (r *result) measureResync(ctx context.Context, e *ensemble) error {
+	m, took, err := e.resyncFollower(ctx)
+	if r.resync = took; err != nil {
+		return err
+	}
+	return m.checkZnode(ctx, pathOf(r.znodes-1))
+}
+
+// resyncFollower gives a follower an empty volume, and measures from its start until it votes.
+func (e *ensemble) resyncFollower(ctx context.Context) (*member, time.Duration, error) {
 	order, err := e.awaitSync(ctx)
 	if err != nil {
-		return err
+		return nil, 0, err
 	}
 	m := order[0]
 	if err := m.notePeak(ctx); err != nil {
-		return err
+		return nil, 0, err
 	}
 	m.stop()
 	if err := os.RemoveAll(m.path("data")); err != nil {
-		return err
+		return nil, 0, err
 	}
 	began := time.Now()
 	if err := m.start(ctx); err != nil {
-		return err
+		return nil, 0, err
 	}
-	if _, err := e.awaitSync(ctx); err != nil {
-		return err
-	}
-	r.resync = time.Since(began)
+	_, err = e.awaitSync(ctx)
+	return m, time.Since(began), err
+}
+
+func (m *member) checkZnode(ctx context.Context, path string) error {
 	conn, done, err := session.Connect(ctx, m.clientAddr())
 	if err != nil {
 		return err
 	}
 	defer done()
-	_, _, err = conn.Get(pathOf(r.znodes - 1))
+	_, _, err = conn.Get(path)
 	return err
 }
 

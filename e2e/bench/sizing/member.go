@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // member is an agent, its server and their folder.
@@ -39,6 +40,14 @@ type member struct {
 func (m *member) addr(port int) string { return net.JoinHostPort(m.host, strconv.Itoa(port)) }
 
 func (m *member) clientAddr() string { return m.addr(agentapi.ClientPort) }
+
+// line is the member's entry in a server list.
+func (m *member) line() zkconfig.Server {
+	return zkconfig.Server{
+		ID: int64(m.ordinal + 1), Role: zkconfig.Participant, ClientHost: m.host, ClientPort: agentapi.ClientPort,
+		Addresses: []zkconfig.Address{{Host: m.host, QuorumPort: agentapi.QuorumPort, ElectionPort: agentapi.ElectionPort}},
+	}
+}
 
 func (m *member) path(names ...string) string {
 	return filepath.Join(m.folder, filepath.Join(names...))
@@ -107,11 +116,11 @@ func (m *member) awaitLoaded(ctx context.Context) error {
 
 // killServer ends the JVM as an out-of-memory kill would, and waits for the agent's exit.
 func (m *member) killServer() error {
-	text, err := os.ReadFile(m.path(pidFile))
+	text, err := m.serverPID()
 	if err != nil {
 		return err
 	}
-	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	pid, err := strconv.Atoi(text)
 	if err == nil {
 		err = syscall.Kill(pid, syscall.SIGKILL)
 	}
@@ -177,13 +186,19 @@ func peakOf(pid string) (int64, error) {
 	return kib << 10, err
 }
 
+// serverPID returns the process ID of the JVM.
+func (m *member) serverPID() (string, error) {
+	pid, err := os.ReadFile(m.path(pidFile))
+	return strings.TrimSpace(string(pid)), err
+}
+
 // liveHeap returns the size of all objects that survive a full garbage collection.
 func (m *member) liveHeap(ctx context.Context) (int64, error) {
-	pid, err := os.ReadFile(m.path(pidFile))
+	pid, err := m.serverPID()
 	if err != nil {
 		return 0, err
 	}
-	histogram, err := exec.CommandContext(ctx, "jcmd", strings.TrimSpace(string(pid)), "GC.class_histogram").CombinedOutput()
+	histogram, err := exec.CommandContext(ctx, "jcmd", pid, "GC.class_histogram").CombinedOutput()
 	if err != nil {
 		return 0, fmt.Errorf("jcmd: %w: %s", err, histogram)
 	}
