@@ -19,8 +19,14 @@ import (
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
+
+// IsSkipped reports whether the user has turned the check off.
+func IsSkipped(e *v1alpha1.ZooKeeperEnsemble) bool {
+	return e.Annotations[v1alpha1.AnnotationSkipPodCheck] == "true"
+}
 
 // Replacement is a running Pod, and the one that its StatefulSet will create instead. New is nil for a member that leaves.
 type Replacement struct{ Old, New *corev1.Pod }

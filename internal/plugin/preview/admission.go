@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/planner/admission"
@@ -17,7 +16,7 @@ import (
 // podRefusal makes the operator's check of the new Pods with the user's permissions. It returns "" if they pass.
 func (s *clusterView) podRefusal(ctx context.Context, c *kube.Cluster, o *plan.Observation, pods map[string]*corev1.Pod) string {
 	desired, err := s.build(s.next, s.config)
-	if err != nil || s.next.Annotations[v1alpha1.AnnotationSkipPodCheck] == "true" {
+	if err != nil || admission.IsSkipped(s.next) {
 		return ""
 	}
 	var replacements []admission.Replacement

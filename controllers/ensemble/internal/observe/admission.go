@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/planner/admission"
@@ -35,7 +34,7 @@ type refusalRecord struct {
 func (r *refusals) observe(snap *state.Snapshot) {
 	e, u := snap.Ensemble, &snap.Facts.Update
 	record, _ := r.Get(e.UID)
-	if record.generation != e.Generation || skipsPodCheck(e) {
+	if record.generation != e.Generation || admission.IsSkipped(e) {
 		record = refusalRecord{generation: e.Generation}
 	}
 	if snap.Admission.Checked {
@@ -56,14 +55,10 @@ func (r *refusals) observe(snap *state.Snapshot) {
 	u.RefusalLasts = !record.since.IsZero() && snap.Clock.Since(record.since) > refusalGrace
 }
 
-func skipsPodCheck(e *v1alpha1.ZooKeeperEnsemble) bool {
-	return e.Annotations[v1alpha1.AnnotationSkipPodCheck] == "true"
-}
-
 // checkAdmission tries the new Pod of a rolling update before the old one is disrupted. It reports whether that changes the decision.
 func (ob *Observer) checkAdmission(ctx context.Context, snap *state.Snapshot, d plan.Decision) bool {
 	updates := slices.Contains([]plan.Reason{plan.RestartingMember, plan.RestartingLeader, plan.LeaderHandover, plan.PodRefused}, d.Reason)
-	if !updates || snap.Admission.Checked || skipsPodCheck(snap.Ensemble) {
+	if !updates || snap.Admission.Checked || admission.IsSkipped(snap.Ensemble) {
 		return false
 	}
 	replacements := pendingReplacements(snap, d)
