@@ -16,6 +16,8 @@ type Progress struct {
 	Recounting bool `json:"recounting,omitempty"`
 	// Left estimates the rest of the pass, or is 0.
 	Left time.Duration `json:"left,omitempty"`
+	// Differs says that a difference between members is confirmed. A comparison that fails has no other record of that.
+	Differs bool `json:"differs,omitempty"`
 }
 
 // String describes the progress for a user.
@@ -37,6 +39,7 @@ func (c *comparison) setProgress(next Progress) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	samePass := next.Compared > 0 && !c.progress.Summing
+	next.Differs = c.progress.Differs
 	if c.progress = next; !samePass {
 		c.passBegan, c.passFrom = time.Now(), next.Compared
 	}

@@ -41,8 +41,16 @@ func startEnsemble(t *testing.T, release string) (servers zkserver.Ensemble, mem
 func compare(t *testing.T, o Options, members ...Member) *Result {
 	t.Helper()
 	o.Password, o.ChecksumsOnly = zkserver.Password, members[0].AgentAddr != ""
+	differs, progress := false, o.Progress
+	o.Progress = func(p Progress) {
+		if differs = p.Differs; progress != nil {
+			progress(p)
+		}
+	}
 	result, err := Compare(t.Context(), &zkclient.Client{}, members, o)
-	require.NoError(t, err)
+	if require.NoError(t, err); differs != (len(result.Groups) > 1) {
+		t.Errorf("the last progress reports a difference: %t, but the groups are %v", differs, result.Groups)
+	}
 	return result
 }
 

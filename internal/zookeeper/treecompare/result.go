@@ -132,6 +132,7 @@ func (c *comparison) split(set memberSet) {
 		if in, out := group&set, group&^set; in != 0 && out != 0 {
 			c.groups[i] = in
 			c.groups = append(c.groups, out)
+			c.report(func(p *Progress) { p.Differs = true })
 		}
 	}
 }

@@ -67,6 +67,7 @@ func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 	}
 	c.markDiverged(snap)
 	if c.disputed = snap.Disputed(); !c.disputed {
+		c.inherited = false
 		c.noteAgreement(snap)
 	}
 	c.noteEqual(snap, c.last)

@@ -44,6 +44,7 @@ type treeCheck struct {
 	running, last *treeRun
 	errors        int               // consecutive runs with an error
 	disputed      bool              // in the previous reconcile
+	inherited     bool              // the dispute began before this operator started
 	diverged      map[string]bool   // by Pod name, as last compared
 	marked        map[string]string // by Pod name, the server process to which diverged refers
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
@@ -60,6 +61,7 @@ type treeScope struct {
 	term      string            // changes with each election, after which any member may have reloaded its data
 	processes map[string]string // of the compared members, by Pod name
 	reports   map[string]string // of the members that report a difference, by Pod name
+	reliable  map[string]string // the reports of members with replay protection
 }
 
 // comparedMembers returns the members whose trees can be compared now.
@@ -73,7 +75,7 @@ func comparedMembers(snap *state.Snapshot) (members []*state.Member) {
 }
 
 func (c *treeCheck) scopeOf(snap *state.Snapshot) treeScope {
-	s := treeScope{processes: map[string]string{}, reports: map[string]string{}}
+	s := treeScope{processes: map[string]string{}, reports: map[string]string{}, reliable: map[string]string{}}
 	var epoch int64
 	for _, m := range comparedMembers(snap) {
 		epoch = max(epoch, m.Report.Agent.Epoch) // the server's own zxid is not in every response
@@ -82,6 +84,9 @@ func (c *treeCheck) scopeOf(snap *state.Snapshot) treeScope {
 		defectMayMatter := defect != "" && defect != c.harmless[m.LivePod.Name]
 		if mismatches || defectMayMatter {
 			s.reports[m.LivePod.Name] = fmt.Sprint(mismatches, defect)
+			if !m.Unprotected {
+				s.reliable[m.LivePod.Name] = s.reports[m.LivePod.Name]
+			}
 		}
 	}
 	if leader := snap.Leader(); leader != nil {
@@ -110,6 +115,7 @@ func includes(all, some map[string]string) bool {
 func (c *treeCheck) update(now treeScope) {
 	if run := c.running; run != nil && !run.covers(now) {
 		run.cancel()
+		c.keepPartialEvidence(run)
 		c.running, c.errors = nil, 0
 	} else if run != nil {
 		c.collect()
@@ -118,8 +124,11 @@ func (c *treeCheck) update(now treeScope) {
 		return
 	}
 	// Earlier agents raise and withdraw false reports, which must not discard every result.
-	outdatedByReport := !includes(c.last.reports, now.reports) && !c.last.recentlyEqual()
-	if !c.last.covers(now) || outdatedByReport {
+	relevant := now.reports
+	if c.last.recentlyEqual() {
+		relevant = now.reliable
+	}
+	if !c.last.covers(now) || !includes(c.last.reports, relevant) {
 		c.last, c.errors = nil, 0
 	} else if len(now.processes) == len(c.last.processes) {
 		// A report that ends and returns is a new one.
@@ -134,6 +143,8 @@ func (c *treeCheck) collect() {
 	}
 	if c.errors++; c.running.err == nil {
 		c.errors = 0
+	} else {
+		c.keepPartialEvidence(c.running)
 	}
 	if c.errors == 0 || c.errors >= treeAttempts || errors.Is(c.running.err, errNoProgress) {
 		c.last = c.running

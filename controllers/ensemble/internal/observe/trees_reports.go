@@ -19,6 +19,8 @@ func (c *treeCheck) resume(status *v1alpha1.ZooKeeperEnsembleStatus, known bool)
 	if !known {
 		c.unconfirmed, c.confirmed = record.UnconfirmedReports, record.DifferenceTime.Time
 		c.disputed = c.hasEvidence() && consistent.Reason != v1alpha1.ReasonNotCompared
+		// An earlier release leaves the reports in the status when it confirms them.
+		c.inherited = c.disputed || consistent.Status == metav1.ConditionFalse
 	}
 	if record.LastEqualTime.After(c.lastEqual) {
 		c.lastEqual = record.LastEqualTime.Time
@@ -47,7 +49,7 @@ func (c *treeCheck) reportsWithdrawn(snap *state.Snapshot) bool {
 			return sameProcess && m.Health != plan.Leading && m.Consistency().Defect == ""
 		})
 	}
-	onlyReported := len(c.unconfirmed) > 0 && c.confirmed.IsZero()
+	onlyReported := len(c.unconfirmed) > 0 && c.confirmed.IsZero() && !c.inherited
 	return known && onlyReported && !slices.ContainsFunc(comparedMembers(snap), doubtful) && !slices.ContainsFunc(c.unconfirmed, stands)
 }
 
@@ -63,9 +65,23 @@ func (c *treeCheck) hasReported(pod string) bool {
 	return slices.ContainsFunc(c.unconfirmed, func(r v1alpha1.DifferenceReport) bool { return r.Pod == pod })
 }
 
+// keepPartialEvidence confirms the dispute if a comparison saw a difference before it failed or was canceled.
+func (c *treeCheck) keepPartialEvidence(run *treeRun) {
+	if run.sawDifference.Load() && c.confirmed.IsZero() {
+		c.disputed, c.confirmed = true, run.clock.Now().Truncate(time.Second)
+	}
+}
+
+// comparedAll reports whether the last comparison covered the whole tree of every member that stays.
+func (c *treeCheck) comparedAll(snap *state.Snapshot) bool {
+	return c.last != nil && c.last.failure() == "" && !snap.AnyMember(func(m *state.Member) bool {
+		return snap.Facts.Wanted(&m.Member) && c.last.processes[state.PodName(snap.Ensemble, m.Group, m.Ordinal)] == ""
+	})
+}
+
 // trackConfirmation records when a comparison has confirmed the dispute, until another one clears it.
-func (c *treeCheck) trackConfirmation() {
-	if compared := c.last != nil && c.last.failure() == ""; compared && !c.disputed { // an override alone repairs nothing
+func (c *treeCheck) trackConfirmation(snap *state.Snapshot) {
+	if c.comparedAll(snap) && !c.disputed { // an override alone repairs nothing
 		c.confirmed = time.Time{}
 	} else if c.disputed && c.confirmed.IsZero() && c.last != nil && c.last.differs() {
 		c.confirmed = c.last.ended.Truncate(time.Second)
@@ -74,10 +90,9 @@ func (c *treeCheck) trackConfirmation() {
 
 // trackEvidence records whether a comparison has confirmed the dispute, or else the reports that it rests on.
 func (c *treeCheck) trackEvidence(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
-	c.trackConfirmation()
-	overridden := snap.Facts.DataAccepted && !c.disputed
+	c.trackConfirmation(snap)
 	switch {
-	case !c.confirmed.IsZero(), overridden, c.refutesReports(snap):
+	case !c.confirmed.IsZero(), c.refutesReports(snap):
 		c.unconfirmed = nil
 		return
 	case len(scope.reports) == 0:

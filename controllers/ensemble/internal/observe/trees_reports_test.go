@@ -67,11 +67,12 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 				// A failed observation has replaced the condition.
 				stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison = check.record() }
 				// A restarted operator has only the status, and its comparisons fail.
-				for _, ob := range []*Observer{ob, comparingWith(failing)} {
+				// It cannot know whether an earlier release confirmed the reports meanwhile.
+				for ob, want := range map[*Observer]string{ob: c.want, comparingWith(failing): "incomparable suspect"} {
 					for range treeAttempts {
 						verdict(t, ob, all, stored, c.then)
 					}
-					expectVerdict(t, ob, c.want, all, stored, c.then)
+					expectVerdict(t, ob, want, all, stored, c.then)
 				}
 			})
 		})

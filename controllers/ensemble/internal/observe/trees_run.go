@@ -35,7 +35,9 @@ type treeRun struct {
 	clock     state.Clock
 	requested time.Time
 	cancel    context.CancelFunc
-	done      chan struct{} // closed when the following fields are set
+	// sawDifference is set as soon as members are known to differ, even if the comparison never finishes.
+	sawDifference atomic.Bool
+	done          chan struct{} // closed when the following fields are set
 
 	result       *treecompare.Result
 	err          error
@@ -129,7 +131,11 @@ func (q *treeQueue) attempt(ctx context.Context, run *treeRun, compare comparer,
 	var mover sync.WaitGroup
 	mover.Go(func() { held = q.moveWhenLong(ctx, held, cancel) })
 	run.began = run.clock.Now()
-	run.result, run.err = compare(ctx, func(treecompare.Progress) { silence.Reset(treeSilence) })
+	run.result, run.err = compare(ctx, func(p treecompare.Progress) {
+		if silence.Reset(treeSilence); p.Differs {
+			run.sawDifference.Store(true)
+		}
+	})
 	if run.ended = run.clock.Now(); run.err != nil && ctx.Err() != nil {
 		run.err = context.Cause(ctx)
 	}
