@@ -82,7 +82,7 @@ func (x *Executor) ifReadable(ctx context.Context, result error) error {
 func (x *Executor) compareWithRetries(ctx context.Context, compare func() (*treecompare.Result, error)) (result *treecompare.Result, err error) {
 	attempt := func() (bool, error) {
 		result, err = compare()
-		return err == nil || errors.Is(err, context.Canceled), nil
+		return err == nil || ctx.Err() != nil, nil
 	}
 	if done, _ := attempt(); done {
 		return result, err
@@ -94,9 +94,13 @@ func (x *Executor) compareWithRetries(ctx context.Context, compare func() (*tree
 // requireEqual runs a comparison and reports its result.
 func (x *Executor) requireEqual(ctx context.Context, compare func() (*treecompare.Result, error)) error {
 	result, err := x.compareWithRetries(ctx, compare)
+	x.sawDifference = x.sawDifference && err != nil
 	switch {
-	case errors.Is(err, context.Canceled):
+	case err != nil && ctx.Err() != nil:
 		return err
+	case x.sawDifference:
+		return fmt.Errorf("the servers differ, and then the comparison failed: %w. Restart no server, and try again when that server serves. "+
+			"To accept the difference, add --skip-comparison", err)
 	case err != nil:
 		return fmt.Errorf("%w: %w. Try again when that server serves, or add --skip-comparison", errNotCompared, err)
 	case len(result.Totals) > 0:
@@ -146,16 +150,19 @@ func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, 
 		}
 		return new(net.Dialer).DialContext(ctx, "tcp", addr)
 	}
+	options := treecompare.Options{Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory, Progress: x.reportProgress()}
+	return x.Cluster.CompareTrees(ctx, &zkclient.Client{Dial: dial}, servers, sourcePorts, options, x.Say)
+}
+
+func (x *Executor) reportProgress() func(treecompare.Progress) {
 	reported := x.Now()
-	return x.Cluster.CompareTrees(ctx, &zkclient.Client{Dial: dial}, servers, sourcePorts, treecompare.Options{
-		Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory,
-		Progress: func(p treecompare.Progress) {
-			if now := x.Now(); now.Sub(reported) >= 5*time.Second {
-				reported = now
-				x.Say(p.String())
-			}
-		},
-	}, x.Say)
+	return func(p treecompare.Progress) {
+		x.sawDifference = x.sawDifference || p.Differs
+		if now := x.Now(); now.Sub(reported) >= 5*time.Second {
+			reported = now
+			x.Say(p.String())
+		}
+	}
 }
 
 func describeDifferences(result *treecompare.Result) string {

@@ -106,6 +106,9 @@ func (j *comparisonJob) follow(ctx context.Context, progress func(treecompare.Pr
 		}
 		switch {
 		case report.Result != nil, report.Error != "":
+			if report.Progress != nil {
+				progress(*report.Progress) // it may have found a difference before it failed
+			}
 			return report, nil
 		case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
 			return report, err
