@@ -173,7 +173,7 @@ func TestImportIntoARealServer(t *testing.T) {
 	send := func(password string, is, wanted []zkfiles.Znode) (int, error) {
 		writes, _, err := Writes(is, wanted, Options{Overwrite: true, Prune: true})
 		require.NoError(t, err)
-		return new(zkclient.Client).Write(t.Context(), server.Addr, password, writes, func(int) {})
+		return new(zkclient.Client).Write(t.Context(), server.Addr, password, writes, 10<<20, func(int) {})
 	}
 
 	large := kinds()
@@ -200,5 +200,18 @@ func TestImportIntoARealServer(t *testing.T) {
 	done, err := send(password, before, kinds())
 	if done != 0 || !errors.Is(err, zkclient.ErrBadVersion) || !strings.Contains(err.Error(), `setData "/app/text"`) || len(Diff(tree(), again)) > 0 {
 		t.Errorf("over what a client has written meanwhile: %d writes, %v", done, err)
+	}
+}
+
+func TestImportRespectsALowerMaxBuffer(t *testing.T) {
+	t.Parallel()
+	const maxBuffer = 64 << 10
+	server := zkserver.NewStandalone(t, zkserver.Newest, "preAllocSize=64\n"+zkserver.SuperuserConfig).Start(fmt.Sprint("-Djute.maxbuffer=", maxBuffer))
+	writes := make([]zkclient.Write, 2000)
+	for i := range writes {
+		writes[i] = zkclient.Write{Op: zkclient.Create, Path: fmt.Sprint("/", i), Data: make([]byte, 100), ACL: []zkclient.ACL{{Perms: 31, Scheme: "world", ID: "anyone"}}}
+	}
+	if done, err := new(zkclient.Client).Write(t.Context(), server.Addr, zkserver.Password, writes, maxBuffer, func(int) {}); done != len(writes) {
+		t.Errorf("%d writes were applied: %v", done, err)
 	}
 }

@@ -188,7 +188,8 @@ func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha
 	servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
 		return dialSession(ctx, c, leader, password)
 	}}
-	done, err := servers.Write(ctx, leader.Name, password, writes, countProgress(s, len(writes), "writes applied"))
+	maxBuffer := int(workload.ConfigOf(e).Limits().MaxBuffer)
+	done, err := servers.Write(ctx, leader.Name, password, writes, maxBuffer, countProgress(s, len(writes), "writes applied"))
 	switch {
 	case err == nil:
 		return nil

@@ -42,17 +42,18 @@ type Write struct {
 const (
 	// writeTimeout limits one session of [Client.Write]. The agent closes a tunnel after a minute.
 	writeTimeout = 40 * time.Second
-	// batchBytes limits a batch, well below the 1 MiB that every server accepts.
+	// batchBytes limits a batch, well below the 1 MiB that a server accepts by default.
 	batchBytes = 256 << 10
 	// frameBytes is an upper bound for the per-write overhead in a request or response.
 	frameBytes = 96
 )
 
 // Write applies writes in order as the superuser, and returns how many succeeded. It calls progress after each request.
+// maxBuffer is the servers' jute.maxbuffer.
 //
 // It stops at the first error and never retries. Consecutive writes share a transaction, so a failure can also roll back
 // some preceding ones. After [ErrUnknownOutcome], further writes may have been applied.
-func (c *Client) Write(ctx context.Context, addr, password string, writes []Write, progress func(done int)) (done int, err error) {
+func (c *Client) Write(ctx context.Context, addr, password string, writes []Write, maxBuffer int, progress func(done int)) (done int, err error) {
 	writer := *c
 	writer.SessionTimeout = writeTimeout
 	for i := range writes {
@@ -65,7 +66,7 @@ func (c *Client) Write(ctx context.Context, addr, password string, writes []Writ
 				return err
 			}
 			for until := time.Now().Add(writeTimeout / 4); done < len(writes) && time.Now().Before(until); progress(done) {
-				batch := nextBatch(writes[done:])
+				batch := nextBatch(writes[done:], min(batchBytes, maxBuffer))
 				if failed, err := s.write(batch); err != nil {
 					return fmt.Errorf("%s %q: %w", batch[failed].Op, batch[failed].Path, translate(err))
 				}
@@ -94,11 +95,11 @@ func (w *Write) needsOwnRequest() bool {
 }
 
 // nextBatch returns the leading writes that fit in one request, at least one. Their response is no larger.
-func nextBatch(writes []Write) []Write {
+func nextBatch(writes []Write, limit int) []Write {
 	request := 0
 	for i := range writes {
 		request += writes[i].Size()
-		if i > 0 && (writes[0].needsOwnRequest() || writes[i].needsOwnRequest() || request > batchBytes) {
+		if i > 0 && (writes[0].needsOwnRequest() || writes[i].needsOwnRequest() || request > limit) {
 			return writes[:i]
 		}
 	}
