@@ -252,7 +252,7 @@ func unpackUntil(s cli.Streams, archive io.Reader, folder *tempDir, point backup
 		return m, nil, err
 	}
 	warnIncomplete(s.Stderr(), m)
-	files := datadir.OpenBackup(folder.path)
+	files := progressFS{datadir.OpenBackup(folder.path), s}
 	at, err := point.In(m, files)
 	if err != nil {
 		return m, nil, err

@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"io/fs"
+	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
@@ -15,6 +17,8 @@ const (
 	progressInterval = 5 * time.Second
 	// headBytes hold the manifest of any usual backup.
 	headBytes = 64 << 10
+	// largeFileBytes are parsed well within progressInterval.
+	largeFileBytes = 16 << 20
 )
 
 // progress reports a long operation every few seconds.
@@ -87,6 +91,34 @@ func (p *progressReader) Read(buffer []byte) (int, error) {
 	p.print(line, p.bytes, p.total)
 	return n, err
 }
+
+// progressFS reports each pass over a large snapshot.
+type progressFS struct {
+	fs.FS
+	streams cli.Streams
+}
+
+// Open implements [fs.FS].
+func (p progressFS) Open(name string) (fs.File, error) {
+	file, err := p.FS.Open(name)
+	if err != nil || !strings.HasPrefix(name, "snapshot.") {
+		return file, err
+	}
+	if info, err := file.Stat(); err == nil && info.Size() > largeFileBytes {
+		reader := newProgressReader(p.streams, name+": read", file)
+		reader.total = info.Size()
+		return progressFile{file, reader}, nil
+	}
+	return file, nil
+}
+
+type progressFile struct {
+	fs.File
+	reader io.Reader
+}
+
+// Read implements [io.Reader].
+func (f progressFile) Read(buffer []byte) (int, error) { return f.reader.Read(buffer) }
 
 // lineCounter reports the number of lines written.
 type lineCounter struct {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
@@ -29,5 +30,18 @@ func TestProgressEstimatesFromTheManifest(t *testing.T) {
 		if printed.String() != want {
 			t.Errorf("%s: got %q, want %q", manifest, printed.String(), want)
 		}
+	}
+}
+
+func TestProgressOfALargeSnapshot(t *testing.T) {
+	var printed strings.Builder
+	var now time.Time
+	files := progressFS{fstest.MapFS{"snapshot.1": {Data: make([]byte, 20<<20)}}, cli.Streams{Err: &printed, Now: func() time.Time { return now }}}
+	file, err := files.Open("snapshot.1")
+	require.NoError(t, err)
+	now = now.Add(10 * time.Second)
+	require.NoError(t, require.Err(file.Read(make([]byte, 5<<20))), file.Close())
+	if want := "snapshot.1: read 5.0 MiB of 20.0 MiB, about 30s left\n"; printed.String() != want {
+		t.Errorf("got %q, want %q", printed.String(), want)
 	}
 }
