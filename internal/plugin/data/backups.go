@@ -111,7 +111,8 @@ func writeEarlier(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, state *contract.
 		return
 	}
 	for _, earlier := range state.Earlier {
-		fmt.Fprintln(s.Err, "!", s.Target.Qualify(earlier.Message(e.Name)+" -n "+e.Namespace)) // not wrapped, so that the command can be copied
+		advice, restore := earlier.Advice(e.Name)
+		fmt.Fprintln(s.Err, "!", advice, s.Target.In(e.Namespace).ZK(restore...)) // not wrapped, so that the command can be copied
 	}
 }
 

@@ -19,11 +19,12 @@ func writeBackupStatus(s cli.Streams, w *strings.Builder, e *v1alpha1.ZooKeeperE
 		}
 		fmt.Fprintf(w, "\nUnbroken recovery window: %s to %s\n", start.UTC().Format(time.RFC3339), end)
 	}
+	target := cli.Target{Ensemble: e.Name, Namespace: e.Namespace, Flags: s.Target.Flags}
 	for _, earlier := range status.EarlierArchives {
-		fmt.Fprintf(w, "\n! %s\n", s.Target.Qualify(earlier.Message+" -n "+e.Namespace))
+		fmt.Fprintf(w, "\n! %s\n", target.Qualify(earlier.Message))
 	}
 	if len(status.EarlierArchives) > 0 {
-		keep := s.Target.In(e.Namespace).Kubectl("annotate", "zke", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups+"=true")
+		keep := target.Kubectl("annotate", "zke", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups+"=true")
 		fmt.Fprintln(w, "  To keep the current data, run:", keep)
 	}
 }

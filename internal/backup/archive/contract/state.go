@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -112,14 +113,18 @@ func (s *State) DropLater(created time.Time) {
 
 // Message describes the archive to the owner of an ensemble.
 func (e EarlierArchive) Message(ensemble string) string {
+	advice, arguments := e.Advice(ensemble)
+	return advice + " kubectl zk " + strings.Join(arguments, " ")
+}
+
+// Advice returns the message up to its command, and the plugin's arguments for that command.
+func (e EarlierArchive) Advice(ensemble string) (text string, arguments []string) {
+	arguments = []string{"restore", ensemble, "--from-archive", "--in-place"}
+	which := fmt.Sprintf("ensemble named %s (UID %s, last base backup at %s)", ensemble, e.UID, e.Time.UTC().Format(time.RFC3339))
 	if e.Concurrent {
-		return fmt.Sprintf("The store has backups of another ensemble named %s (UID %s, last base backup at %s). %s. "+
-			"To choose among them, run: kubectl zk restore %[1]s --from-archive --in-place",
-			ensemble, e.UID, e.Time.UTC().Format(time.RFC3339), ConcurrentHelp)
+		return fmt.Sprintf("The store has backups of another %s. %s. To choose among them, run:", which, ConcurrentHelp), arguments
 	}
-	return fmt.Sprintf("The store has backups of an earlier ensemble named %s (UID %s, last base backup at %s). "+
-		"To replace the current data with them, run: kubectl zk restore %[1]s --from-archive --in-place --source-uid %[2]s",
-		ensemble, e.UID, e.Time.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("The store has backups of an earlier %s. To replace the current data with them, run:", which), append(arguments, "--source-uid", e.UID)
 }
 
 // Interval is the time between two transactions.
