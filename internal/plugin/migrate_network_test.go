@@ -6,6 +6,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
 )
 
 // expectSourceRuns checks that a refused migration has left the source as it was, and no trial Service.
@@ -48,5 +51,19 @@ func TestMigrate_TriesAnAliasFirst(t *testing.T) {
 			m.ignoresSlices = false
 			m.migrate(runFlags+"--yes "+path, exitOK, "is complete")
 		})
+	}
+}
+
+func TestMigrate_IgnoresTheTrialServiceOfAKilledRun(t *testing.T) {
+	m := newMigrationCluster(t)
+	m.ensure(true, &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: trialService, Labels: map[string]string{hostalias.Label: "zk"}, Annotations: map[string]string{hostalias.AnnotationTrial: "true"}},
+		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: hostalias.Selector("zk")},
+	})
+	before := new(corev1.Service)
+	m.find(trialService, before)
+	m.migrate(runFlags+"--yes --skip-network-check", exitOK, "is complete")
+	if after := new(corev1.Service); !m.find(trialService, after) || after.ResourceVersion != before.ResourceVersion {
+		t.Errorf("it was taken for a Service of the source: %+v", after)
 	}
 }

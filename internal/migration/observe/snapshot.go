@@ -44,6 +44,7 @@ func (c *Cluster) Snapshot(ctx context.Context, r state.Request) (*state.Snapsho
 		}
 	}
 	policies.Items = slices.DeleteFunc(policies.Items, func(p networkingv1.NetworkPolicy) bool { return p.Labels[treecompare.JobLabel] != "" })
+	services.Items = slices.DeleteFunc(services.Items, func(s corev1.Service) bool { return s.Annotations[hostalias.AnnotationTrial] != "" })
 	snap := &state.Snapshot{
 		Request:   r,
 		Ensembles: ensembles.Items, Sets: sets.Items, Services: services.Items, Policies: policies.Items, Budgets: budgets.Items, Claims: claims.Items,
