@@ -87,7 +87,10 @@ func (c copier) copyStopped(ctx context.Context) error {
 	if err := preflight.CheckLimits(newest.State, c.Target.Ensemble); err != nil || c.DryRun {
 		return err
 	}
-	return c.Data.Restore(ctx, c.Target.Ensemble, newest.Files, c.Timeout, c.confirmStopped)
+	if err := c.Data.Restore(ctx, c.Target.Ensemble, newest.Files, c.Timeout, c.confirmStopped); err != nil || !c.ChangedSinceCopy() {
+		return err
+	}
+	return c.recordRevision(ctx)
 }
 
 // fetchVoters copies and verifies the files of all voters, through temporary Pods.
@@ -135,6 +138,9 @@ func (c copier) examine(server *state.ServerCopy) error {
 
 // confirmStopped fails if the source may have run since the copy began. Otherwise it records the source's
 // revision, so that later runs notice if it is started again.
+//
+// It keeps the revision of an earlier copy. That copy may have arrived although the status does not show it,
+// and only an accepted upload proves that it has not.
 func (c copier) confirmStopped(ctx context.Context) error {
 	now, err := c.Cluster.Snapshot(ctx, c.Request)
 	if err != nil {
@@ -143,6 +149,13 @@ func (c copier) confirmStopped(ctx context.Context) error {
 	if !now.Source.Stopped() || state.Revision(now.Source.Set) != state.Revision(c.Source.Set) {
 		return fmt.Errorf("statefulset/%s was started or changed during the copy. Suspend whatever manages it, and stop it again", c.SourceName)
 	}
+	if c.ChangedSinceCopy() {
+		return nil
+	}
+	return c.recordRevision(ctx)
+}
+
+func (c copier) recordRevision(ctx context.Context) error {
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, state.AnnotationCopied, state.Revision(c.Source.Set))
 	if err := c.Cluster.Patch(ctx, c.Target.Ensemble.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.FieldOwner(state.FieldOwner)); err != nil {
 		return fmt.Errorf("annotate %s: %w", c.Object(), err)

@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/action"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/proposal"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
@@ -25,10 +27,25 @@ const (
 	run           command = "--run"
 	rollback      command = "--rollback"
 	discardWrites command = "--rollback --discard-writes"
+	cancel        command = "--step " + plan.StepCancel
+	keepMembers   command = "--step keep-members"
+	startMembers  command = "--step start-members"
 )
 
-// recordCopy is the first half of a copy: it annotates the ensemble before the upload.
-const recordCopy action.Task = "RecordCopy"
+// step returns the argument of --step, or "".
+func (c command) step() string {
+	_, name, _ := strings.Cut(string(c), "--step ")
+	return name
+}
+
+// maxCancellations bounds the search, because each cancellation adds a generation to the objects.
+var maxCancellations = prereq.Length(1, 2)
+
+// A copy annotates the ensemble before its upload, but replaces an earlier annotation only afterwards.
+const (
+	recordCopy    action.Task = "RecordCopy"
+	replaceRecord action.Task = "ReplaceRecord"
+)
 
 // operation is a task or a single request of an action, with the operations that follow it.
 type operation struct {
@@ -60,8 +77,15 @@ func (m *model) decide(w world, c command) []transition {
 	}
 	r := m.report(w, c)
 	a := r.NextAction()
-	if a == nil || r.Fails(true) {
+	switch {
+	case a == nil, c.step() == "" && r.Fails(true), c.step() != "" && c.step() != a.Name:
 		return nil
+	case c == cancel && w.cancellations == maxCancellations:
+		return nil
+	case c == cancel:
+		w.cancellations++
+	case c == keepMembers:
+		w.membersKept = true
 	}
 	if m.mutate != nil {
 		m.mutate(a)
@@ -85,6 +109,7 @@ func (m *model) sequence(c command, tasks []action.Task, writes []action.Write) 
 		addTasks(write.Before...)
 		if _, copies := write.Change.(action.CopyData); copies {
 			addTasks(recordCopy)
+			write.After = append([]action.Task{replaceRecord}, write.After...)
 		}
 		if deletion, ok := write.Change.(action.Delete); ok {
 			for _, object := range deletion.Objects {
@@ -110,6 +135,12 @@ func (m *model) sequence(c command, tasks []action.Task, writes []action.Write) 
 func (m *model) proceed(w world) []transition {
 	op := w.pending
 	next := []transition{{name: "kill", optional: true, to: w.killed()}}
+	if op.task == action.CheckSourceUnused && plan.CheckSourceUnused(m.snapshot(w, op.command)) != nil {
+		return next
+	}
+	if _, uploads := op.change.(action.CopyData); uploads && w.hasCopy { // the member accepts data only once
+		return append(next, transition{name: "the upload is rejected", by: op.command, optional: !w.formed, to: w.killed()})
+	}
 	step := transition{name: op.name, by: op.command}
 	if op.change != nil {
 		step.err = m.apply(&w, op.change)
@@ -131,15 +162,17 @@ func (m *model) do(w *world, task action.Task) bool {
 	switch task {
 	case action.AwaitSource:
 		return w.count(serving) == servers
-	case action.AwaitEarlierCopy:
-		return !w.hasCopy || w.formed
 	case action.AwaitNamesAtSource, action.CheckClients:
 		w.staleNames = false
 	case action.CompareTrees:
 		w.compared = true
 	case action.BackUp:
 		w.backedUp = w.membersRun
-	case recordCopy:
+		return w.backedUp
+	case recordCopy, replaceRecord:
+		if task == recordCopy && m.snapshot(*w, run).ChangedSinceCopy() {
+			break
+		}
 		w.ensemble = edited(m, w.ensemble, func(e *v1alpha1.ZooKeeperEnsemble) { e.Annotations[state.AnnotationCopied] = state.Revision(w.set) })
 	}
 	return true

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
+	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/action"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
 )
 
@@ -25,6 +27,9 @@ var (
 // check lets the clients write wherever they can, and then tests the invariants.
 func (m *model) check(w *world, by command) error {
 	if m.offline {
+		if by == cancel && m.savedState(*w).Phase == state.PhaseAccepted {
+			w.lossAccepted = false
+		}
 		return checkOffline(w, by)
 	}
 	return m.checkLive(*w)
@@ -54,11 +59,11 @@ func checkOffline(w *world, by command) error {
 	membersWrite := w.hasCopy && w.membersRun && connected
 	w.sourceAhead = w.sourceAhead || (sourceWrites && w.hasCopy)
 	w.membersAhead = w.membersAhead || membersWrite
-	w.lossAccepted = w.lossAccepted || (w.membersAhead && by == discardWrites)
+	w.lossAccepted = w.lossAccepted || (connected && by == discardWrites)
 	switch {
 	case sourceWrites && membersWrite:
 		return errTwoEnsembles
-	case membersWrite && w.sourceAhead, sourceWrites && w.membersAhead && !w.lossAccepted:
+	case membersWrite && w.sourceAhead && !w.membersKept, sourceWrites && w.membersAhead && !w.lossAccepted:
 		return errWritesLost
 	default:
 		return nil
@@ -95,7 +100,10 @@ func (m *model) checkEnd(w world, c command) error {
 
 // mayRefuse reports whether the migration has gone too far in the other direction for a command.
 func (m *model) mayRefuse(w world, c command) bool {
+	offered := cmp.Or(m.report(w, run).NextAction(), &action.Action{}).Name
 	switch phase := m.savedState(w).Phase; {
+	case c != discardWrites && offered == keepMembers.step(), c == run && offered == startMembers.step(): // the user must choose
+		return true
 	case c == run:
 		requested := w.ensemble != nil && w.ensemble.Spec.Bootstrap.Stage() == v1alpha1.MigrationRollback
 		return requested || phase == state.PhaseRollingBack || phase == state.PhaseDiscarding

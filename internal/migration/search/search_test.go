@@ -61,6 +61,9 @@ func (m *model) search(start world, commands ...command) (graph, error) {
 		}
 	}
 	for _, c := range commands {
+		if c.step() != "" { // another command must finish after it
+			continue
+		}
 		finished := map[*node]bool{}
 		for _, w := range queue {
 			if w.pending != nil {
@@ -133,19 +136,20 @@ func TestEveryInterruptionResumesAndRollsBack(t *testing.T) {
 	const common = "create prepare move-clients return-clients restore-services delete-ensemble delete-volumes delete-state "
 	for name, tt := range map[string]struct {
 		scenario
-		steps string // that the search must reach
+		steps  string // that the search must reach
+		single []command
 	}{
-		"live":                             {live, "orphan-source cutover move-names delete-source finish return-names return-votes recreate-source"},
-		"live without reconfig or aliases": {reconfig, "enable-reconfig cutover delete-source return-votes"},
-		"offline":                          {offline, "stop-source copy accept-copy move-names begin-rollback stop-members return-names start-source"},
-		"offline without aliases":          {scenario{offline: true}, "accept-copy start-source"},
+		"live":                             {live, "orphan-source cutover move-names delete-source finish return-names return-votes recreate-source", nil},
+		"live without reconfig or aliases": {reconfig, "enable-reconfig cutover delete-source return-votes", nil},
+		"offline":                          {offline, "stop-source copy accept-copy move-names begin-rollback stop-members return-names start-source", nil},
+		"offline without aliases":          {scenario{offline: true}, "accept-copy start-source cancel-rollback keep-members start-members", []command{cancel, keepMembers, startMembers}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, tt.scenario)
 			checks := map[string]bool{}
 			m.mutate = func(a *action.Action) { checks[describeChecks(a)] = true }
-			g, err := m.search(m.start(), m.commands()...)
+			g, err := m.search(m.start(), append(m.commands(), tt.single...)...)
 			t.Logf("%d states", len(g))
 			require.NoError(t, err)
 			golden.Compare(t, "testdata/"+strings.ReplaceAll(name, " ", "-")+".txt", strings.Join(slices.Sorted(maps.Keys(checks)), ""))

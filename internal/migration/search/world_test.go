@@ -56,8 +56,11 @@ type world struct {
 	membersVote, hasCopy      bool
 	sourceAhead, membersAhead bool // of the offline copy, by writes that the other side lacks
 	lossAccepted              bool // with --discard-writes
+	membersKept               bool // with keep-members, which gives up the writes of the source
 	backedUp, discarded       bool
 	staleNames                bool // caches may have the addresses from before the last switch
+
+	cancellations int
 
 	// The running command.
 	pending  *operation
@@ -169,7 +172,8 @@ func (m *model) snapshot(w world, c command) *state.Snapshot {
 		Request: m.original.Request, Saved: m.savedState(w), SavedIn: w.saved,
 		Services: []corev1.Service{*w.client, *w.headless}, Claims: slices.Clone(m.original.Claims), Policies: slices.Clone(m.original.Policies),
 	}
-	snap.Offline, snap.Run, snap.Rollback, snap.DiscardWrites = m.offline, c == run, c != run, c == discardWrites
+	snap.Offline, snap.Run, snap.Rollback, snap.DiscardWrites = m.offline, c == run, c == rollback || c == discardWrites, c == discardWrites
+	snap.Step = c.step()
 	if w.policy != nil {
 		snap.Policies = append(snap.Policies, *w.policy)
 	}
