@@ -43,7 +43,7 @@ func testSection(zk *Ensemble, heading string, spec func(SpecContext, *pageRunne
 }
 
 var _ = Describe("The disaster recovery page", Label("documents", "disaster"), func() {
-	It("has no untested command", func() {
+	It("has no untested command", Label("disaster-page"), func() {
 		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(testedSections))))
 	})
 
