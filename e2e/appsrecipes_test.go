@@ -65,7 +65,7 @@ var _ = Describe("BookKeeper with its recipe, TLS and SASL", Ordered, Serial, La
 	itFailsOverOnlyOnRequest(zk, func(ctx context.Context) *Application {
 		company := zk.createCA(ctx)
 		files["ca.pem"] = string(company.PEM)
-		must(zk.storeCertificate(ctx, got(company.Issue(zk.Name, time.Hour, zk.hostOf("*"), zk.Name+"."+zk.Namespace+".svc")), company.PEM))
+		must(zk.storeCertificate(ctx, got(company.Issue(zk.Name, time.Hour, zk.hostOf("*"), "*.zk-servers."+zk.Namespace+".svc", zk.Name+"."+zk.Namespace+".svc")), company.PEM))
 		zk.kubectl(ctx, "kubectl create secret generic users --from-literal="+user+"="+password)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
