@@ -48,8 +48,13 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster", "o
 				zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonMajorityLost))
 		})
 
-		advice, err := exec.CommandContext(ctx, pluginBinary, "recover", "zk", "-n", zk.Namespace).CombinedOutput()
-		Expect(err).To(HaveOccurred(), "the exit status, because nothing was recovered")
+		var advice []byte
+		Eventually(ctx, func(ctx context.Context) string {
+			var err error
+			advice, err = exec.CommandContext(ctx, pluginBinary, "recover", "zk", "-n", zk.Namespace).CombinedOutput()
+			Expect(err).To(HaveOccurred(), "the exit status, because nothing was recovered")
+			return string(advice)
+		}).WithTimeout(time.Minute).WithPolling(time.Second).ShouldNot(ContainSubstring("still reading the disk"))
 		printed := regexp.MustCompile(`kubectl exec (zk-\d) .*accept-data-loss`).FindAllStringSubmatch(string(advice), -1)
 		Expect(printed).To(HaveLen(2), "%s", advice)
 		page := newPageRunner(sectionOnDisaster(olderLogs), zk.Namespace, pluginFolder())

@@ -131,6 +131,8 @@ func TestRecover_LogVolumesOlderThanDataVolumes(t *testing.T) {
 	}
 	const touch = " -n default -c zookeeper -- touch /data/version-2/accept-data-loss"
 	expect(2, "ends at 0x100000005, but it reached 0x100000009", "any write after 0x100000007", "zk-1"+touch, "zk-2"+touch, "as shown above")
+	m.SetAgent(1, &agentapi.State{Repair: &agentapi.Repair{Phase: agentapi.RepairRequested, Reason: agentapi.IncompleteLog}})
+	expect(0, "still reading the disk", "may still exist in zk-0")
 	m.SetAgent(1, &agentapi.State{Disk: &agentapi.Disk{Last: "0x100000005", Voters: []int64{1, 2, 3}}})
 	expect(1, "zk-1"+touch)
 	m.setArchive(t, "0x100000009", contract.NoLeader)

@@ -89,6 +89,8 @@ func diskCopy(agent *agentapi.State) dataCopy {
 	}
 	repair := cmp.Or(agent.Repair, &agentapi.Repair{})
 	switch waits := repair.Phase == agentapi.RepairRequested || repair.Phase == agentapi.RepairStopped; {
+	case waits && repair.Reason == agentapi.IncompleteLog && agent.Disk == nil: // it may have the newest of the incomplete logs
+		found.problem = "its agent is still reading the disk, so try again"
 	case waits && repair.Reason == agentapi.IncompleteLog:
 		found.problem, found.gap = "its log is incomplete", describeGap(agent)
 	case waits && repair.Reason != agentapi.Diverged:
