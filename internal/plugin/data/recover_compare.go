@@ -88,10 +88,11 @@ func diskCopy(agent *agentapi.State) dataCopy {
 		found.voters = len(disk.Voters)
 	}
 	repair := cmp.Or(agent.Repair, &agentapi.Repair{})
-	switch waits := repair.Phase == agentapi.RepairRequested || repair.Phase == agentapi.RepairStopped; {
-	case waits && repair.Reason == agentapi.IncompleteLog && agent.Disk == nil: // it may have the newest of the incomplete logs
+	waits := slices.Contains([]agentapi.RepairPhase{agentapi.RepairRequested, agentapi.RepairStopped}, repair.Phase)
+	switch incomplete := waits && repair.Reason == agentapi.IncompleteLog; {
+	case incomplete && agent.Disk == nil: // it may have the newest of the incomplete logs
 		found.problem = "its agent is still reading the disk, so try again"
-	case waits && repair.Reason == agentapi.IncompleteLog:
+	case incomplete:
 		found.problem, found.gap = "its log is incomplete", describeGap(agent)
 	case waits && repair.Reason != agentapi.Diverged:
 		found.problem = "its files are corrupt"

@@ -119,12 +119,12 @@ func (e EarlierArchive) Message(ensemble string) string {
 
 // Advice returns the message up to its command, and the plugin's arguments for that command.
 func (e EarlierArchive) Advice(ensemble string) (text string, arguments []string) {
-	arguments = []string{"restore", ensemble, "--from-archive", "--in-place"}
+	restore := []string{"restore", ensemble, "--from-archive", "--in-place"}
 	which := fmt.Sprintf("ensemble named %s (UID %s, last base backup at %s)", ensemble, e.UID, e.Time.UTC().Format(time.RFC3339))
 	if e.Concurrent {
-		return fmt.Sprintf("The store has backups of another %s. %s. To choose among them, run:", which, ConcurrentHelp), arguments
+		return fmt.Sprintf("The store has backups of another %s. %s. To choose among them, run:", which, ConcurrentHelp), restore
 	}
-	return fmt.Sprintf("The store has backups of an earlier %s. To replace the current data with them, run:", which), append(arguments, "--source-uid", e.UID)
+	return fmt.Sprintf("The store has backups of an earlier %s. To replace the current data with them, run:", which), slices.Concat(restore, []string{"--source-uid", e.UID})
 }
 
 // Interval is the time between two transactions.
