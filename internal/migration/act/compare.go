@@ -82,7 +82,7 @@ func (x *Executor) ifReadable(ctx context.Context, result error) error {
 func (x *Executor) compareWithRetries(ctx context.Context, compare func() (*treecompare.Result, error)) (result *treecompare.Result, err error) {
 	attempt := func() (bool, error) {
 		result, err = compare()
-		return err == nil || ctx.Err() != nil, nil
+		return err == nil || errors.Is(err, context.Canceled), nil
 	}
 	if done, _ := attempt(); done {
 		return result, err
@@ -96,7 +96,7 @@ func (x *Executor) requireEqual(ctx context.Context, compare func() (*treecompar
 	result, err := x.compareWithRetries(ctx, compare)
 	x.sawDifference = x.sawDifference && err != nil
 	switch {
-	case err != nil && ctx.Err() != nil:
+	case errors.Is(err, context.Canceled): // a temporary Pod's comparison handles an interrupt with its own context
 		return err
 	case x.sawDifference:
 		return fmt.Errorf("the servers differ, and then the comparison failed: %w. Restart no server, and try again when that server serves. "+

@@ -1,9 +1,7 @@
 package act
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,7 +18,7 @@ func TestAFailedComparisonIsSkippedOnlyIfItSawNoDifference(t *testing.T) {
 			err := x.ifReadable(t.Context(), x.requireEqual(t.Context(), func() (*treecompare.Result, error) {
 				attempts++
 				x.reportProgress()(treecompare.Progress{Differs: sawDifference && attempts == 1})
-				return nil, fmt.Errorf("a dial has timed out: %w", context.Canceled)
+				return nil, errors.New("connection refused")
 			}))
 			if (err != nil) != sawDifference || errors.Is(err, errNotCompared) || attempts < 2 {
 				t.Errorf("with a difference: %t, got %v after %d attempts", sawDifference, err, attempts)

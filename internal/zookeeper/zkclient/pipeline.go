@@ -64,10 +64,13 @@ func (c *Client) openPipeline(ctx context.Context, addr, password string) (*pipe
 
 func (c *Client) openAnonymous(ctx context.Context, addr string) (*pipeline, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer time.AfterFunc(2*responseTimeout, cancel).Stop() // bounds the dialer, which keeps ctx afterwards
+	timeout := time.AfterFunc(2*responseTimeout, cancel) // bounds the dialer, which keeps ctx afterwards
+	defer timeout.Stop()
 	conn, err := c.dialer(tunnel.Session)(ctx, addr)
 	if err != nil {
-		cancel()
+		if cancel(); !timeout.Stop() {
+			err = context.DeadlineExceeded // callers take context.Canceled for an interrupt
+		}
 		return nil, fmt.Errorf("%w: %w", ErrNoSession, err)
 	}
 	p := &pipeline{conn: conn, release: cancel, in: decoder{from: bufio.NewReaderSize(conn, 32<<10)}, opened: time.Now()}
