@@ -113,9 +113,9 @@ func TestTrees_AWithdrawnReportMakesConsistentUnknown(t *testing.T) {
 	h.reportConsistency(map[int64]agentapi.Consistency{h.follower(): {Digests: agentapi.DigestsDiffer}})
 	h.awaitStalled(e, v1alpha1.ReasonComparisonFailed)
 	h.Eventually("evictions are blocked", h.evictionsBlocked)
-	h.Operators[0].Restart()
 	h.reportConsistency(nil)
 	h.Eventually("Consistent is Unknown", is(metav1.ConditionUnknown))
+	h.Operators[0].Restart()
 	h.awaitReady(e)
 	h.AfterTurns(func() {
 		if h.evictionsBlocked() || !is(metav1.ConditionUnknown)() {
