@@ -30,6 +30,9 @@ const (
 
 var errNotCompared = errors.New("the data cannot be compared")
 
+// progressFunc receives the progress of a comparison.
+type progressFunc func(treecompare.Progress)
+
 // compareTrees fails if the source's servers and the members differ. The source has no replay protection, so a
 // server may lack znodes, and pass that on to the servers that it leads.
 func (x *Executor) compareTrees(ctx context.Context, snap *state.Snapshot) error {
@@ -37,7 +40,7 @@ func (x *Executor) compareTrees(ctx context.Context, snap *state.Snapshot) error
 		return nil
 	}
 	x.Say("Comparing the data of the source's servers and the members.")
-	err := x.requireEqual(ctx, func() (*treecompare.Result, error) { return x.compare(ctx, snap) })
+	err := x.requireEqual(ctx, func(progress progressFunc) (*treecompare.Result, error) { return x.compare(ctx, snap, progress) })
 	if err == nil {
 		x.comparedAt = x.Now()
 	}
@@ -59,8 +62,8 @@ func (x *Executor) compareSource(ctx context.Context, snap *state.Snapshot) erro
 		servers[i], ports[s.Pod.Name] = sourceMember(s.Pod.Name, s.Version.String()), int32(s.Settings.ClientPort)
 	}
 	x.Say("Comparing the data of the source's servers.")
-	return x.requireEqual(ctx, func() (*treecompare.Result, error) {
-		return x.readTrees(ctx, servers, "", ports)
+	return x.requireEqual(ctx, func(progress progressFunc) (*treecompare.Result, error) {
+		return x.readTrees(ctx, servers, "", ports, progress)
 	})
 }
 
@@ -92,13 +95,19 @@ func (x *Executor) compareWithRetries(ctx context.Context, compare func() (*tree
 }
 
 // requireEqual runs a comparison and reports its result.
-func (x *Executor) requireEqual(ctx context.Context, compare func() (*treecompare.Result, error)) error {
-	result, err := x.compareWithRetries(ctx, compare)
-	x.sawDifference = x.sawDifference && err != nil
+func (x *Executor) requireEqual(ctx context.Context, compare func(progressFunc) (*treecompare.Result, error)) error {
+	var sawDifference bool // in any attempt
+	result, err := x.compareWithRetries(ctx, func() (*treecompare.Result, error) {
+		report := x.reportProgress()
+		return compare(func(p treecompare.Progress) {
+			sawDifference = sawDifference || p.Differs
+			report(p)
+		})
+	})
 	switch {
 	case errors.Is(err, context.Canceled): // a temporary Pod's comparison handles an interrupt with its own context
 		return err
-	case x.sawDifference:
+	case err != nil && sawDifference:
 		return fmt.Errorf("the servers differ, and then the comparison failed: %w. Restart no server, and try again when that server serves. "+
 			"To accept the difference, add --skip-comparison", err)
 	case err != nil:
@@ -118,7 +127,7 @@ func (x *Executor) requireEqual(ctx context.Context, compare func() (*treecompar
 	return nil
 }
 
-func (x *Executor) compare(ctx context.Context, snap *state.Snapshot) (*treecompare.Result, error) {
+func (x *Executor) compare(ctx context.Context, snap *state.Snapshot, progress progressFunc) (*treecompare.Result, error) {
 	password, err := x.Cluster.SuperuserPassword(ctx, snap.Target.Ensemble)
 	if err != nil {
 		return nil, err
@@ -139,10 +148,10 @@ func (x *Executor) compare(ctx context.Context, snap *state.Snapshot) (*treecomp
 	for i := range members {
 		servers = append(servers, treecompare.Member{Name: members[i].Name, Addr: members[i].Name})
 	}
-	return x.readTrees(ctx, servers, password, ports)
+	return x.readTrees(ctx, servers, password, ports, progress)
 }
 
-func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, password string, sourcePorts map[string]int32) (*treecompare.Result, error) {
+func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, password string, sourcePorts map[string]int32, progress progressFunc) (*treecompare.Result, error) {
 	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
 		addr, err := x.Cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: x.Namespace, Name: pod}, cmp.Or(sourcePorts[pod], v1alpha1.ClientPort))
 		if err != nil {
@@ -150,14 +159,13 @@ func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, 
 		}
 		return new(net.Dialer).DialContext(ctx, "tcp", addr)
 	}
-	options := treecompare.Options{Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory, Progress: x.reportProgress()}
+	options := treecompare.Options{Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory, Progress: progress}
 	return x.Cluster.CompareTrees(ctx, &zkclient.Client{Dial: dial}, servers, sourcePorts, options, x.Say)
 }
 
-func (x *Executor) reportProgress() func(treecompare.Progress) {
+func (x *Executor) reportProgress() progressFunc {
 	reported := x.Now()
 	return func(p treecompare.Progress) {
-		x.sawDifference = x.sawDifference || p.Differs
 		if now := x.Now(); now.Sub(reported) >= 5*time.Second {
 			reported = now
 			x.Say(p.String())

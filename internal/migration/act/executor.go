@@ -47,7 +47,6 @@ type Executor struct {
 	written                   map[string]bool
 	comparedAt, cachedAt      time.Time
 	namesVerified, aliasTried bool
-	sawDifference             bool // since the last comparison that finished
 }
 
 // NewExecutor returns the executor for one run.
