@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/mesh"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
 // ambientIngress returns the rules that Istio's ambient mode needs beside the given ones. Its tunnel
@@ -36,10 +37,11 @@ func ambientIngress(
 }
 
 // ambientWarnings says that the NetworkPolicy cannot protect the quorum ports from meshed clients.
-func ambientWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+func ambientWarnings(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 	if !mesh.IsAmbient(&e.Spec.Pod) || WantedQuorumTLS(e) != zkconfig.QuorumPlain {
 		return nil
 	}
-	return []string{"spec.pod.serviceMesh: In ambient mode all ports share one tunnel, so the NetworkPolicy cannot keep meshed clients " +
-		"from the quorum ports. Fix: Set spec.tls.quorum.mode to Required, or spec.pod.serviceMesh to Disabled."}
+	return specWarning("spec.pod.serviceMesh",
+		"In ambient mode all ports share one tunnel, so the NetworkPolicy cannot keep meshed clients from the quorum ports.",
+		"Set spec.tls.quorum.mode to Required, or spec.pod.serviceMesh to Disabled.")
 }

@@ -55,54 +55,79 @@ func (c *Config) Warnings() []string {
 			warnings = append(warnings, "spec.config: "+finding.String())
 		}
 	}
-	warnings = append(warnings, unprotected(&c.ensemble.Spec, WantedQuorumTLS(c.ensemble) != zkconfig.QuorumPlain)...)
-	warnings = slices.Concat(warnings, ambientWarnings(c.ensemble), zoneWarnings(c.ensemble), profileWarnings(c.ensemble))
-	return slices.Concat(warnings, HeapWarnings(c.ensemble), ignoredMaxBuffer(c.ensemble), missingFixes(c.ensemble), untestedVersion(c.ensemble))
+	return appendLines(warnings, c.SpecWarnings())
+}
+
+// SpecWarnings returns those [Config.Warnings] that are not about spec.config. Each key is the path of a field.
+func (c *Config) SpecWarnings() []lint.Finding {
+	e := c.ensemble
+	return slices.Concat(unprotected(&e.Spec, WantedQuorumTLS(e) != zkconfig.QuorumPlain), ambientWarnings(e), zoneWarnings(e),
+		profileWarnings(e), heapFindings(e), ignoredMaxBuffer(e), missingFixes(e), untestedVersion(e))
+}
+
+// specWarning returns a list of one warning about a field.
+func specWarning(path, message, fix string) []lint.Finding {
+	return []lint.Finding{{Severity: lint.Warning, Key: path, Message: message, Fix: fix}}
+}
+
+func appendLines(lines []string, findings []lint.Finding) []string {
+	for _, finding := range findings {
+		lines = append(lines, finding.String())
+	}
+	return lines
 }
 
 // unprotected warns about protections that the spec disables. encrypted means that quorum TLS authenticates the members.
-func unprotected(s *v1alpha1.ZooKeeperEnsembleSpec, encrypted bool) []string {
+func unprotected(s *v1alpha1.ZooKeeperEnsembleSpec, encrypted bool) []lint.Finding {
 	context := cmp.Or(s.Pod.SecurityContext, &corev1.PodSecurityContext{})
-	var warnings []string
+	var warnings []lint.Finding
 	for _, choice := range []struct {
-		made bool
-		text string
+		made               bool
+		path, message, fix string
 	}{
 		{
 			s.Replicas%2 == 0 && s.Replicas > 0,
-			fmt.Sprintf("spec.replicas: %d members tolerate no more failures than %d. Fix: Use an odd number.", s.Replicas, s.Replicas-1),
+			"spec.replicas", fmt.Sprintf("%d members tolerate no more failures than %d.", s.Replicas, s.Replicas-1),
+			"Use an odd number.",
 		},
 		{
 			s.Disruption.Budget == v1alpha1.BudgetNone,
-			"spec.disruption.budget: Without a PodDisruptionBudget, draining two nodes can lose the quorum. Fix: Use Managed, or create your own PodDisruptionBudget for the voters.",
+			"spec.disruption.budget", "Without a PodDisruptionBudget, draining two nodes can lose the quorum.",
+			"Use Managed, or create your own PodDisruptionBudget for the voters.",
 		},
 		{
 			s.Network.Policy == v1alpha1.NetworkPolicyDisabled && !encrypted,
-			"spec.network.policy: Anyone who can reach the quorum port can read and change all data. Fix: Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
+			"spec.network.policy", "Anyone who can reach the quorum port can read and change all data.",
+			"Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
 		},
 		{
 			s.Network.Policy == v1alpha1.NetworkPolicyDisabled && encrypted,
-			"spec.network.policy: Anyone who can reach the members' ports can overload them. Fix: Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
+			"spec.network.policy", "Anyone who can reach the members' ports can overload them.",
+			"Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
 		},
 		{
 			slices.ContainsFunc(s.Pod.Env, enablesJMX),
-			"spec.pod.env: JMX is on, or may be on, and by default it has no authentication. Fix: Remove JMXDISABLE.",
+			"spec.pod.env", "JMX is on, or may be on, and by default it has no authentication.",
+			"Remove JMXDISABLE.",
 		},
 		{
 			slices.ContainsFunc(s.JVM.Flags, opensPort),
-			"spec.jvm.flags: JMX or a debugger is on, and by default it has no authentication. Fix: Remove the flag.",
+			"spec.jvm.flags", "JMX or a debugger is on, and by default it has no authentication.",
+			"Remove the flag.",
 		},
 		{
 			context.RunAsUser != nil && *context.RunAsUser == 0,
-			"spec.pod.securityContext: The servers run as root. Fix: Remove runAsUser and runAsNonRoot.",
+			"spec.pod.securityContext", "The servers run as root.",
+			"Remove runAsUser and runAsNonRoot.",
 		},
 		{
 			context.SeccompProfile != nil && context.SeccompProfile.Type == corev1.SeccompProfileTypeUnconfined,
-			"spec.pod.securityContext: Without a seccomp profile the servers may make every system call. Fix: Remove seccompProfile.",
+			"spec.pod.securityContext", "Without a seccomp profile the servers may make every system call.",
+			"Remove seccompProfile.",
 		},
 	} {
 		if choice.made {
-			warnings = append(warnings, choice.text)
+			warnings = append(warnings, specWarning(choice.path, choice.message, choice.fix)...)
 		}
 	}
 	return warnings
@@ -122,7 +147,7 @@ func opensPort(flag string) bool {
 }
 
 // missingFixes returns one warning for the data loss bugs of a version, and one for its vulnerabilities.
-func missingFixes(e *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
+func missingFixes(e *v1alpha1.ZooKeeperEnsemble) (warnings []lint.Finding) {
 	version, err := zkconfig.ParseVersion(e.Spec.Version)
 	if err != nil {
 		return nil
@@ -139,7 +164,8 @@ func missingFixes(e *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
 	}
 	warn := func(problem string, list []string) {
 		if len(list) > 0 {
-			warnings = append(warnings, fmt.Sprintf("spec.version: %s %s %s. Fix: Use 3.9.7 or later.", version, problem, strings.Join(list, ", ")))
+			message := fmt.Sprintf("%s %s %s.", version, problem, strings.Join(list, ", "))
+			warnings = append(warnings, specWarning("spec.version", message, "Use 3.9.7 or later.")...)
 		}
 	}
 	warn("lacks the fix for", bugs)
@@ -148,12 +174,13 @@ func missingFixes(e *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
 }
 
 // untestedVersion warns about a patch release that may have changed the internals that the launcher depends on.
-func untestedVersion(e *v1alpha1.ZooKeeperEnsemble) []string {
+func untestedVersion(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 	version, err := zkconfig.ParseVersion(e.Spec.Version)
 	newest := catalogue.NewestKnown(version)
 	if err != nil || newest == version {
 		return nil
 	}
-	return []string{fmt.Sprintf("spec.version: %s is newer than %s, the newest release of its line that this operator was tested with. "+
-		"Fix: Try it on a test ensemble first, or upgrade the operator.", version, newest)}
+	return specWarning("spec.version",
+		fmt.Sprintf("%s is newer than %s, the newest release of its line that this operator was tested with.", version, newest),
+		"Try it on a test ensemble first, or upgrade the operator.")
 }

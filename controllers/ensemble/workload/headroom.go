@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
 // A container needs memory outside the heap for the JVM's code, threads and buffers, and for the agent. The
@@ -16,28 +17,27 @@ const (
 )
 
 // HeapWarnings warns of each heap that leaves too little of the container's memory limit for everything else.
-func HeapWarnings(e *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
-	if warning := heapWarning(e, "spec.jvm.heapMiB", "spec.pod.resources"); warning != "" {
-		warnings = append(warnings, warning)
-	}
+func HeapWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+	return appendLines(nil, heapFindings(e))
+}
+
+func heapFindings(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
+	warnings := heapWarning(e, "spec.jvm.heapMiB", "spec.pod.resources")
 	own := &e.Spec.Observers
 	if own.Replicas == 0 || (own.Resources == nil && own.HeapMiB == 0) {
 		return warnings
 	}
-	if warning := heapWarning(forObservers(e), "spec.observers.heapMiB", "spec.observers.resources"); warning != "" {
-		warnings = append(warnings, warning)
-	}
-	return warnings
+	return append(warnings, heapWarning(forObservers(e), "spec.observers.heapMiB", "spec.observers.resources")...)
 }
 
-// heapWarning returns the warning for one group of members, or "". A heap that exceeds the limit is an error
+// heapWarning returns the warning for one group of members, if any. A heap that exceeds the limit is an error
 // of the spec instead.
-func heapWarning(e *v1alpha1.ZooKeeperEnsemble, heapField, resourcesField string) string {
+func heapWarning(e *v1alpha1.ZooKeeperEnsemble, heapField, resourcesField string) []lint.Finding {
 	_, limited := resources(e).Limits[corev1.ResourceMemory]
 	heap, memory := heapMiB(e), memoryMiB(e)
 	headroom := max(minHeadroomMiB, memory*minHeadroomPercent/100)
 	if !limited || heap >= memory || memory-heap >= headroom {
-		return ""
+		return nil
 	}
 	field, fix := resourcesField, "Raise the memory limit in "+resourcesField
 	if e.Spec.JVM.HeapMiB > 0 {
@@ -46,6 +46,6 @@ func heapWarning(e *v1alpha1.ZooKeeperEnsemble, heapField, resourcesField string
 			fix += fmt.Sprintf(", or set %s to at most %d", heapField, memory-headroom)
 		}
 	}
-	return fmt.Sprintf("%s: A heap of %d MiB leaves %d MiB of the memory limit of %d MiB for the rest of the JVM and the agent, "+
-		"so the server can be OOMKilled. Fix: %s.", field, heap, memory-heap, memory, fix)
+	return specWarning(field, fmt.Sprintf("A heap of %d MiB leaves %d MiB of the memory limit of %d MiB for the rest of the JVM and the agent, "+
+		"so the server can be OOMKilled.", heap, memory-heap, memory), fix+".")
 }

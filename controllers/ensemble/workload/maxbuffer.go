@@ -136,9 +136,10 @@ func maxBufferFindings(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 }
 
 // ignoredMaxBuffer warns of a flag that earlier releases accepted although it has no effect.
-func ignoredMaxBuffer(e *v1alpha1.ZooKeeperEnsemble) []string {
+func ignoredMaxBuffer(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 	if text, set := maxBufferFlagIn(e.Spec.JVM.Flags); set && parseSize(text, -1) < 0 {
-		return []string{fmt.Sprintf("spec.jvm.flags: The servers ignore %s%s and use %d. Fix: Use a number up to %d.", maxBufferFlag, text, leastBuffer, math.MaxInt32)}
+		return specWarning("spec.jvm.flags", fmt.Sprintf("The servers ignore %s%s and use %d.", maxBufferFlag, text, leastBuffer),
+			fmt.Sprintf("Use a number up to %d.", math.MaxInt32))
 	}
 	return nil
 }

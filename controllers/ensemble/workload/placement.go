@@ -11,6 +11,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
 // place says on which nodes a Pod may run. Voters keep off voters and observers
@@ -139,13 +140,13 @@ func zoneSpread(in Input, g group) *corev1ac.TopologySpreadConstraintApplyConfig
 // zoneWarnings warns if Required may put two voters in one zone. While another zone has none, the scheduler rejects the
 // second one, although its volume cannot move. The operator does not derive a limit per zone, because scaling would then
 // change the Pod template.
-func zoneWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+func zoneWarnings(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 	p, voters := &e.Spec.Placement, e.Spec.Replicas
 	if p.ZoneSpread != v1alpha1.ZoneSpreadRequired || voters <= max(p.MinZones, defaultMinZones) {
 		return nil
 	}
-	return []string{fmt.Sprintf("spec.placement.zoneSpread: With Required and fewer than %d zones, a voter that restarts during a zone outage can stay Pending, "+
-		"which can lose the quorum. Fix: Replace zoneSpread and minZones with topologySpreadConstraints: "+
-		"[{topologyKey: %s, whenUnsatisfiable: DoNotSchedule, maxSkew: %d, minDomains: %[1]d}].",
-		voters, corev1.LabelTopologyZone, (voters+defaultMinZones-1)/defaultMinZones)}
+	return specWarning("spec.placement.zoneSpread",
+		fmt.Sprintf("With Required and fewer than %d zones, a voter that restarts during a zone outage can stay Pending, which can lose the quorum.", voters),
+		fmt.Sprintf("Replace zoneSpread and minZones with topologySpreadConstraints: [{topologyKey: %s, whenUnsatisfiable: DoNotSchedule, maxSkew: %d, minDomains: %d}].",
+			corev1.LabelTopologyZone, (voters+defaultMinZones-1)/defaultMinZones, voters))
 }

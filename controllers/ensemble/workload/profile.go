@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
 // profile is what spec.profile sets for one application.
@@ -94,10 +95,10 @@ func whitelist(needed string, e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet
 }
 
 // profileWarnings warns about settings that the profile's application advises against.
-func profileWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+func profileWarnings(e *v1alpha1.ZooKeeperEnsemble) []lint.Finding {
 	if e.Spec.Profile != v1alpha1.ProfileClickHouse || e.Spec.Observers.Replicas == 0 {
 		return nil
 	}
-	return []string{"spec.observers: ClickHouse should not connect to observers, but the client Service includes them. " +
-		"Fix: Remove the observers, or give ClickHouse only the voters in ZOOKEEPER_MEMBERS."}
+	return specWarning("spec.observers", "ClickHouse should not connect to observers, but the client Service includes them.",
+		"Remove the observers, or give ClickHouse only the voters in ZOOKEEPER_MEMBERS.")
 }

@@ -205,13 +205,8 @@ func (m *manifestEnsemble) checkSpec(config *workload.Config) {
 			m.report(lint.Error, wrong.Field, strings.TrimPrefix(err.Error(), wrong.Field+": ")+".", "")
 		}
 	}
-	for _, warning := range config.Warnings() {
-		key, text, _ := strings.Cut(warning, ": ")
-		if key == properties {
-			continue
-		}
-		message, fix, _ := strings.Cut(text, " Fix: ")
-		m.report(lint.Warning, key, message, fix)
+	for _, warning := range config.SpecWarnings() {
+		m.report(warning.Severity, warning.Key, warning.Message, warning.Fix)
 	}
 }
 

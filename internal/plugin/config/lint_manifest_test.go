@@ -126,3 +126,14 @@ func TestLintManifest(t *testing.T) {
 		})
 	}
 }
+
+func TestLintManifest_IgnoresWordingOfStatusLines(t *testing.T) {
+	t.Parallel()
+	got, err := lintText(t, ensembleHead+"  version: 3.9.7\n  replicas: 4\n")
+	if err != nil || len(got.Findings) != 1 {
+		t.Fatalf("got %v and %v, want one finding", got.Findings, err)
+	}
+	if f := got.Findings[0]; f.Key != "spec.replicas" || f.Fix == "" || strings.Contains(f.Message, f.Fix) {
+		t.Errorf("got the key %q, the message %q and the fix %q, want them apart", f.Key, f.Message, f.Fix)
+	}
+}
