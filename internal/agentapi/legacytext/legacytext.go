@@ -69,7 +69,22 @@ func fullVolume(text string) agentapi.VolumeFault {
 // LostACL is the fallback for the path in an [agentapi.DefectMarker].
 func LostACL(defect string) string {
 	_, rest, _ := strings.Cut(defect, " lack the ACL of ")
-	quoted, _ := strconv.QuotedPrefix(rest) // both return "" for another defect
-	path, _ := strconv.Unquote(quoted)
-	return path
+	return leadingQuoted(rest)
+}
+
+// Omission is the fallback for the omissions in the Pravega adapter's annotation. It reads one of the stored notes.
+func Omission(note string) (key, part string) {
+	if key, _, whole := strings.Cut(note, ": Not carried over. "); whole { // this key can contain ": "
+		return key, ""
+	}
+	key, text, _ := strings.Cut(note, ": ")
+	_, rest, _ := strings.Cut(text, "A part is not carried over: unknown field ")
+	return key, leadingQuoted(rest)
+}
+
+// leadingQuoted returns the content of the quoted string that a text starts with, or "".
+func leadingQuoted(text string) string {
+	quoted, _ := strconv.QuotedPrefix(text) // both return "" for other text
+	content, _ := strconv.Unquote(quoted)
+	return content
 }

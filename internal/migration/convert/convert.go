@@ -31,6 +31,8 @@ type Note struct {
 	Key, Text string
 	// NotHonoured is true if the ensemble lacks what the setting asks for. Other notes are for information.
 	NotHonoured bool
+	// Part is the path of an unknown field within the setting, if only that field is not carried over.
+	Part string
 }
 
 func (n Note) String() string { return n.Key + ": " + n.Text }

@@ -281,6 +281,9 @@ func decode[T any](t *translation, name string, raw any) (value T, ok bool) {
 	}
 	for _, field := range unknown {
 		t.differ(name, "A part is not carried over: "+field.Error()+".")
+		if part, hasPath := errors.AsType[kjson.FieldError](field); hasPath {
+			t.notes[len(t.notes)-1].Part = part.FieldPath()
+		}
 	}
 	return value, true
 }

@@ -2,8 +2,6 @@ package pravega
 
 import (
 	"errors"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "sigs.k8s.io/json"
@@ -29,9 +27,6 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 		t.inherit(edited.applied)
 	default:
 		t.inherit(last)
-		if last.reword(t.applied.NotHonoured) {
-			(&translation{applied: last}).annotate(e, c)
-		}
 	}
 	e.Spec.Replicas = t.spec.Replicas // clients compute their host names from the resource
 	return nil
@@ -96,43 +91,4 @@ func squeezesHeap(before, after *v1alpha1.ZooKeeperEnsembleSpec) bool {
 		return memory - int64(convert.HeapMiB(s))
 	}
 	return after.JVM.HeapMiB > 0 && headroom(after) < headroom(before) && !convert.Heap{MiB: after.JVM.HeapMiB}.Fits(after)
-}
-
-// reword replaces the notes of an unchanged resource with this release's notes on the same fields, and reports
-// whether they differed. Otherwise the next edit would take a reworded note for a new one.
-func (a *applied) reword(notes []string) bool {
-	changed := false
-	for i, stored := range a.NotHonoured {
-		key, _, _ := strings.Cut(stored, ": ")
-		at := slices.IndexFunc(notes, func(note string) bool {
-			return strings.HasPrefix(note, key+": ") && !slices.Contains(a.NotHonoured, note)
-		})
-		if at < 0 || slices.Contains(notes, stored) {
-			continue
-		}
-		if cause := slices.Index(a.KeptFor, stored); cause >= 0 {
-			a.KeptFor[cause] = notes[at]
-		}
-		a.NotHonoured[i], changed = notes[at], true
-	}
-	return changed
-}
-
-// withholdRemovals keeps what an edit removes while it adds a field that is not honoured, until that field is gone.
-func (a *applied) withholdRemovals(last applied) {
-	wanted := a.Spec
-	var causes []string
-	for _, note := range a.NotHonoured {
-		switch {
-		case !slices.Contains(last.NotHonoured, note):
-			wanted, causes = withoutRemovals(last.Spec, wanted), append(causes, note)
-		case slices.Contains(last.KeptFor, note):
-			wanted, causes = withoutRemovals(last.Kept, wanted), append(causes, note)
-		}
-	}
-	if paths := differences("spec", a.Spec, wanted); len(paths) > 0 {
-		a.Kept, a.KeptFor = applyChanges(nil, a.Spec, wanted), causes
-		a.Skipped = append(a.Skipped, "An edit added a field that is not honoured, so the ensemble kept "+strings.Join(paths, ", ")+".")
-	}
-	a.Spec = wanted
 }

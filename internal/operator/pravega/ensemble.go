@@ -27,13 +27,16 @@ type applied struct {
 	Spec fields `json:"spec"`
 	// DefaultHeapMiB is the spec.jvm.heapMiB that the adapter has chosen, and chooses again when the memory is edited.
 	DefaultHeapMiB int32 `json:"defaultHeapMiB,omitempty"`
-	// NotHonoured has the notes on what the translation omits.
-	NotHonoured []string `json:"notHonoured,omitempty"`
+	// Omissions are the settings that the translation does not honour.
+	Omissions []omission `json:"omissions,omitempty"`
 	// Skipped explains the parts of the last edit that were unsafe to apply.
 	Skipped []string `json:"skipped,omitempty"`
-	// Kept has the values that are not removed while NotHonoured has one of the notes in KeptFor.
-	Kept    fields   `json:"kept,omitempty"`
-	KeptFor []string `json:"keptFor,omitempty"`
+	// Kept has the values that are not removed while an omission that keeps them remains.
+	Kept fields `json:"kept,omitempty"`
+	// NotHonoured has the note on each omission, and KeptFor on those that keep values. A released operator
+	// stores only these, and needs them after a rollback.
+	NotHonoured []string `json:"notHonoured,omitempty"`
+	KeptFor     []string `json:"keptFor,omitempty"`
 }
 
 // translation is what a resource asks for.
@@ -64,6 +67,7 @@ func translate(c *cluster) (*translation, error) {
 	t := &translation{spec: e.Spec, notes: notes, applied: applied{Source: fmt.Sprintf("%x", sha256.Sum256(source))}}
 	for _, note := range notes {
 		if note.NotHonoured {
+			t.applied.Omissions = append(t.applied.Omissions, omission{Key: note.Key, Part: note.Part})
 			t.applied.NotHonoured = append(t.applied.NotHonoured, note.String())
 		}
 	}

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 )
 
@@ -32,10 +35,65 @@ func TestEditsIgnoreWordingOfStoredNotes(t *testing.T) {
 	equal(f, "the kept heap", f.ensemble(created).Spec.JVM.HeapMiB, 300)
 }
 
-func TestANoteIsRewordedWhileOthersAreAddedOrDropped(t *testing.T) {
+// afterEdits applies each spec.pod in turn, with no reconcile in between. store changes each annotation.
+func afterEdits(t *testing.T, store func(record fields), pods ...string) v1alpha1.ZooKeeperEnsembleSpec {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	for i, pod := range pods {
+		c := &cluster{}
+		must(yaml.Unmarshal([]byte("{metadata: {name: old}, spec: {pod: {"+pod+"}}}"), &c.Object))
+		wanted, err := translate(c)
+		must(err)
+		if i == 0 {
+			e.Spec = *wanted.spec.DeepCopy()
+		}
+		must(wanted.applyTo(e, c))
+		var record fields
+		must(json.Unmarshal([]byte(e.Annotations[convert.AnnotationApplied]), &record))
+		store(record)
+		text, err := json.Marshal(record)
+		must(err)
+		e.Annotations[convert.AnnotationApplied] = string(text)
+	}
+	return e.Spec
+}
+
+func TestAnEditDuringAnUpgradeIgnoresWording(t *testing.T) {
 	t.Parallel()
-	a := applied{NotHonoured: []string{"dropped: no.", "kept: old."}, KeptFor: []string{"kept: old."}}
-	if !a.reword([]string{"added: no.", "also added: no.", "kept: new."}) || a.NotHonoured[1] != "kept: new." || a.KeptFor[0] != "kept: new." {
-		t.Errorf("got %+v, want the new wording in both lists", a)
+	const (
+		annotated = "annotations: {a: b}, "
+		literal   = "{name: SERVER_JVMFLAGS, value: -Xmx300m}"
+		reference = "{name: SERVER_JVMFLAGS, valueFrom: {configMapKeyRef: {name: a, key: a}}}"
+		omitted   = "env: [" + reference + "]"
+	)
+	for version, store := range map[string]func(fields){
+		"current":  func(fields) {},
+		"released": func(record fields) { delete(record, "omissions") },
+		"reworded": func(record fields) { record["notHonoured"], record["keptFor"] = []string{"Reworded"}, nil },
+	} {
+		for name, test := range map[string]struct {
+			pods []string
+			kept bool
+		}{
+			"a known omission":    {[]string{annotated + omitted, omitted}, false},
+			"a new omission":      {[]string{annotated, omitted}, true},
+			"the cause remains":   {[]string{annotated, omitted, omitted + ", labels: {c: d}"}, true},
+			"the cause is gone":   {[]string{annotated, omitted, ""}, false},
+			"another is gone":     {[]string{annotated + omitted + ", unknown: 1", omitted}, false},
+			"a known part":        {[]string{annotated + "resources: {a: 1}", "resources: {a: 1}"}, false},
+			"another part":        {[]string{annotated + "resources: {a: 1}", "resources: {b: 1}"}, true},
+			"a part, then all":    {[]string{annotated + "resources: {a: 1}", "resources: {limits: {cpu: many}}"}, true},
+			"a repeated variable": {[]string{annotated + "env: [" + literal + ", " + literal + "]", "env: [" + literal + ", " + reference + "]"}, true},
+		} {
+			if _, kept := afterEdits(t, store, test.pods...).Pod.Annotations["a"]; kept != test.kept {
+				t.Errorf("%s record, %s: kept is %t, want %t", version, name, kept, test.kept)
+			}
+		}
 	}
 }
