@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi/legacytext"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
@@ -114,7 +115,7 @@ func (o recoverOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	case chosen.observer:
 		return o.fromObserver(ctx, s, c, e, chosen)
 	default:
-		return o.fromVoter(ctx, s, c, e, chosen)
+		return o.fromVoter(ctx, s, c, found, chosen)
 	}
 }
 
@@ -151,17 +152,34 @@ func (o recoverOptions) fromObserver(ctx context.Context, s cli.Streams, c *kube
 
 // offeredRecovery returns the annotation that recovers from a voter's disk, or "" if the status offers none for its
 // zxid. Only the operator knows which disks count as lost.
-func offeredRecovery(e *v1alpha1.ZooKeeperEnsemble, disk dataCopy) string {
-	// After an operator rollback, the field keeps its last value, and only the message is current.
-	_, point, _ := strings.Cut(cmp.Or(legacytext.RecoverFrom(e.Status.Activity), e.Status.Recovery.From), "@")
+func (c *comparison) offeredRecovery(disk dataCopy) string {
+	e := c.ensemble
+	offer := e.Status.Recovery.From
+	if !c.confirms(offer, disk) { // a released operator neither sets the field nor, after a rollback, clears it
+		offer = cmp.Or(legacytext.RecoverFrom(e.Status.Activity), offer)
+	}
+	_, point, _ := strings.Cut(offer, "@")
 	if !strings.HasPrefix(point, disk.zxid.String()+"/") {
 		return ""
 	}
 	return strings.TrimPrefix(disk.name, e.Name+"-") + "@" + point
 }
 
-func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, disk dataCopy) error {
-	offer := offeredRecovery(e, disk)
+// confirms reports whether an offer has a disk's zxid, the current data generation, and the voters without usable data.
+func (c *comparison) confirms(offer string, disk dataCopy) bool {
+	var lost []string
+	for _, d := range c.copies {
+		ordinal, isVoter := workload.Ordinal(d.name, c.ensemble.Name)
+		if unusable := d.zxid == 0 || d.problem != ""; isVoter && unusable {
+			lost = append(lost, fmt.Sprint(ordinal))
+		}
+	}
+	point, givenUp, _ := strings.Cut(offer, ",lost=")
+	return strings.HasSuffix(point, fmt.Sprintf("@%s/life-%d", disk.zxid, c.ensemble.Status.Life)) && givenUp == strings.Join(lost, ".")
+}
+
+func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cluster, found *comparison, disk dataCopy) error {
+	e, offer := found.ensemble, found.offeredRecovery(disk)
 	if offer == "" {
 		return fmt.Errorf("nothing was changed, because the operator does not offer a recovery to %s; check that it runs, and try again: %s", disk.zxid, e.Status.Activity)
 	}
