@@ -38,7 +38,7 @@ func (c *Cluster) Snapshot(ctx context.Context, r state.Request) (*state.Snapsho
 	for _, list := range []client.ObjectList{&ensembles, &sets, &pods, &services, &policies, &budgets, &claims} {
 		switch err := c.List(ctx, list, client.InNamespace(r.Namespace)); {
 		case meta.IsNoMatchError(err):
-			return nil, fmt.Errorf("the operator is not installed; install it and run kubectl zk check install: %w", err)
+			return nil, fmt.Errorf("the operator is not installed; install it and run %s: %w", r.Kubectl("zk", "check", "install"), err)
 		case err != nil:
 			return nil, fmt.Errorf("read the %s of the namespace %s: %w", reflect.TypeOf(list).Elem().Name(), r.Namespace, err)
 		}
