@@ -28,8 +28,8 @@ const (
 	rollback      command = "--rollback"
 	discardWrites command = "--rollback --discard-writes"
 	cancel        command = "--step " + plan.StepCancel
+	forceCancel   command = "--discard-writes " + cancel
 	keepMembers   command = "--step keep-members"
-	startMembers  command = "--step start-members"
 )
 
 // step returns the argument of --step, or "".
@@ -38,8 +38,16 @@ func (c command) step() string {
 	return name
 }
 
+// cancelsOffline reports whether a command withdraws an offline rollback, which --run never asks for.
+func (m *model) cancelsOffline(c command) bool { return m.offline && c.step() == plan.StepCancel }
+
 // maxCancellations bounds the search, because each cancellation adds a generation to the objects.
-var maxCancellations = prereq.Length(1, 2)
+func (m *model) maxCancellations() int {
+	if m.unreliable {
+		return 1
+	}
+	return prereq.Length(1, 2)
+}
 
 // A copy annotates the ensemble before its upload, but replaces an earlier annotation only afterwards.
 const (
@@ -71,27 +79,36 @@ func (m *model) report(w world, c command) plan.Report {
 }
 
 // decide lets a command plan its next action. The world can change before each of the action's operations.
+// If --run stops to offer a step, the user performs that step.
 func (m *model) decide(w world, c command) []transition {
 	if c == run && w.discarded && w.saved == nil { // this would be another migration
+		return nil
+	}
+	if m.cancelsOffline(c) && w.cancellations == m.maxCancellations() {
 		return nil
 	}
 	r := m.report(w, c)
 	a := r.NextAction()
 	switch {
-	case a == nil, c.step() == "" && r.Fails(true), c.step() != "" && c.step() != a.Name:
+	case a == nil, r.Waiting, c.step() != "" && c.step() != a.Name:
 		return nil
-	case c == cancel && w.cancellations == maxCancellations:
+	case c == run && r.Fails(true) && !w.faulted() && w.cancellations == 0:
+		return []transition{{name: "offers " + a.Name, by: c, to: w, err: errNeedlessStop}}
+	case c == run && r.Fails(true):
+		return m.decide(w, command("--step "+a.Name))
+	case c.step() == "" && r.Fails(true):
 		return nil
-	case c == cancel:
+	case m.cancelsOffline(c):
 		w.cancellations++
-	case c == keepMembers:
-		w.membersKept = true
 	}
 	if m.mutate != nil {
 		m.mutate(a)
 	}
 	confirmed, declined := w, w
 	confirmed.pending = m.sequence(c, slices.Concat(a.Inform, a.Check), a.Writes)
+	if c.step() != "" { // asks no question
+		return []transition{{name: a.Name, by: c, to: confirmed}}
+	}
 	declined.pending = m.sequence(c, nil, a.Otherwise)
 	return []transition{{name: a.Name, by: c, to: confirmed}, {name: "decline " + a.Name, by: c, optional: true, to: declined}}
 }
@@ -143,7 +160,9 @@ func (m *model) proceed(w world) []transition {
 	}
 	step := transition{name: op.name, by: op.command}
 	if op.change != nil {
+		before := w
 		step.err = m.apply(&w, op.change)
+		m.recordConsent(before, &w, op.command)
 	} else if !m.do(&w, op.task) {
 		return next
 	}
@@ -205,7 +224,7 @@ func (m *model) apply(w *world, change action.Change) error {
 		m.store(w, edited(m, w.ensemble, func(e *v1alpha1.ZooKeeperEnsemble) {
 			e.Spec.Bootstrap.Ensemble.Stage, e.Annotations[state.AnnotationAbandoned] = c.Stage, c.Abandoned
 		}))
-		if movesVotes := c.Stage == v1alpha1.MigrationCutover || w.membersVote; movesVotes && !w.compared {
+		if movesVotes := (c.Stage == v1alpha1.MigrationCutover) != w.membersVote; movesVotes && !w.compared {
 			return errNotCompared
 		}
 	case action.SetMode:
@@ -254,7 +273,10 @@ func (m *model) remove(w *world, object action.Object) error {
 	case *networkingv1.NetworkPolicy:
 		w.policy = nil
 	case *corev1.Pod:
-		if i, _ := workload.Ordinal(o.Name, "old"); w.pods[i].phase != gone {
+		switch i, _ := workload.Ordinal(o.Name, "old"); w.pods[i].phase {
+		case gone, waiting:
+			w.pods[i] = sourcePod{}
+		default:
 			w.pods[i].phase = terminating
 		}
 	default:

@@ -1,9 +1,12 @@
 package search
 
 import (
+	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -27,6 +30,53 @@ func (m *model) reactions(w world) []transition {
 	return next
 }
 
+// injectFaults returns what can happen to the source between two actions, once the members have its data.
+func (m *model) injectFaults(w world) []transition {
+	var next []transition
+	when := func(possible bool, name string, change func(*world)) {
+		if changed := w; possible {
+			change(&changed)
+			next = append(next, transition{name: name, optional: true, to: changed})
+		}
+	}
+	rollingBack := w.formed && m.savedState(w).Phase == state.PhaseRollingBack
+	when(m.unreliable && rollingBack && w.count(serving) == servers, "the source's containers crash", func(w *world) {
+		for i := range w.pods {
+			w.pods[i].phase, w.pods[i].crashed = waiting, true
+		}
+	})
+	if !m.faults || !w.formed {
+		return next
+	}
+	if m.offline { // once the copy is accepted, no plan could keep two ensembles from serving
+		when(!w.reinstalled && w.sourceStopped() && m.savedState(w).Phase == "", "another tool starts the source", func(w *world) {
+			m.store(w, edited(m, w.set, func(s *appsv1.StatefulSet) { s.Spec.Replicas = new(int32(servers)) }))
+			w.reinstalled = true
+		})
+		when(w.reinstalled && w.sourceScaledUp() && m.savedState(w).Phase == "", "another tool stops the source", func(w *world) {
+			m.store(w, edited(m, w.set, func(s *appsv1.StatefulSet) { s.Spec.Replicas = new(int32(0)) }))
+		})
+		return next
+	}
+	for n := 1; n <= servers; n++ {
+		when(w.membersVote && !w.evicted && w.upToDate() == servers, fmt.Sprintf("the source loses %d of its Pods", n), func(w *world) {
+			clear(w.pods[:n])
+			w.evicted = true
+		})
+	}
+	reinstall := func(w *world) {
+		w.set, w.reinstalled = edited(m, m.original.Source.Set, func(s *appsv1.StatefulSet) { s.UID = reinstalledUID }), true
+	}
+	when(w.membersVote && !w.reinstalled, "another tool recreates the StatefulSet", reinstall)
+	when(w.membersVote && !w.reinstalled, "another tool recreates the StatefulSet and resets the client Service", func(w *world) {
+		reinstall(w)
+		w.client = edited(m, w.client, func(s *corev1.Service) { s.Spec = m.original.Services[0].Spec })
+	})
+	return next
+}
+
+const reinstalledUID = "reinstalled"
+
 // rule adds a transition if it is possible and changes the world.
 type rule func(possible bool, name string, change func(*world))
 
@@ -44,7 +94,14 @@ func (m *model) kubernetes(w world, when rule) {
 	advance(w.sourceScaledUp() && !orphaning, "a source Pod is created", gone, func(p *sourcePod) {
 		enabled := !m.withoutReconfig || slices.Contains(w.set.Spec.Template.Spec.Containers[0].Env, corev1.EnvVar{Name: state.BitnamiReconfig, Value: "yes"})
 		*p = sourcePod{phase: starting, reconfig: enabled, late: w.formed && !m.offline}
+		if m.unreliable && w.formed {
+			p.phase = waiting
+		}
 	})
+	// A server needs longer to start and win an election than cancel-rollback needs from its check to the scale-down.
+	canceling := w.pending != nil && w.pending.command == cancel
+	advance(w.sourceScaledUp() && !canceling, "a source container starts", waiting, func(p *sourcePod) { p.phase, p.crashed = starting, false })
+	advance(!w.sourceScaledUp(), "a waiting source Pod is scaled down", waiting, func(p *sourcePod) { *p = sourcePod{} })
 	when(w.memberSet, "the members get PVCs", func(w *world) { w.memberClaims = true })
 	when(w.ensemble == nil, "the ensemble's objects are collected", func(w *world) {
 		w.memberSet, w.membersRun, w.joined, w.formed = false, false, false, false
@@ -60,7 +117,7 @@ func (m *model) operator(w world, when rule) {
 	canCutOver := w.joined && !w.formed && w.set == nil && w.count(serving) == servers
 	when(stage == v1alpha1.MigrationCutover && canCutOver, "the cutover commits", func(w *world) { w.membersVote = true })
 	when(w.membersRun && (w.membersVote || w.hasCopy), "the members are recorded", func(w *world) { w.formed = true })
-	when(stage == v1alpha1.MigrationRollback && w.formed && w.count(serving) >= majority, "the rollback commits", func(w *world) { w.membersVote = false })
+	when(stage == v1alpha1.MigrationRollback && w.formed && w.upToDate() >= majority, "the rollback commits", func(w *world) { w.membersVote = false })
 
 	conditions, status := []metav1.Condition{m.condition(w)}, &w.ensemble.Status
 	outdated := status.ObservedGeneration != w.ensemble.Generation || !slices.Equal(status.Conditions, conditions)
@@ -73,8 +130,9 @@ func (m *model) operator(w world, when rule) {
 
 // condition returns the condition from which the plan learns the operator's progress.
 func (m *model) condition(w world) metav1.Condition {
+	completes := w.membersVote && w.count(gone) == servers && w.ensemble.Spec.Bootstrap.Stage() != v1alpha1.MigrationRollback
 	switch {
-	case w.membersVote && w.count(gone) == servers:
+	case completes, meta.IsStatusConditionTrue(w.ensemble.Status.Conditions, v1alpha1.ConditionMigrated):
 		return metav1.Condition{Type: v1alpha1.ConditionMigrated, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonMigrationCompleted}
 	case !m.offline:
 		return metav1.Condition{Type: v1alpha1.ConditionMigrated, Status: metav1.ConditionFalse, Reason: liveReason(w)}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
-	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/action"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
 )
 
@@ -21,49 +20,89 @@ var (
 	errNotCompared  = errors.New("the votes move without a comparison of the data")
 	errNoServer     = errors.New("clients reach no server during a live migration")
 	errEndless      = errors.New("the command does not terminate")
+	errNeedlessStop = errors.New("--run leaves a step to the user without a fault or a cancellation")
 	errUnfinished   = errors.New("the command ends in the wrong state")
 )
 
 // check lets the clients write wherever they can, and then tests the invariants.
-func (m *model) check(w *world, by command) error {
+func (m *model) check(before world, step *transition) error {
 	if m.offline {
-		if by == cancel && m.savedState(*w).Phase == state.PhaseAccepted {
-			w.lossAccepted = false
-		}
-		return checkOffline(w, by)
+		return m.checkOffline(&step.to)
 	}
-	return m.checkLive(*w)
+	if err := checkVoters(step.to); err != nil {
+		return err
+	}
+	if step.by == "" && step.to.faulted() { // a fault can leave clients without a server, but no command may add to that
+		return nil
+	}
+	for _, works := range []func(world) bool{serviceWorks, m.namesWork} {
+		if works(before) && !works(step.to) {
+			return errNoServer
+		}
+	}
+	return nil
 }
 
-func (m *model) checkLive(w world) error {
+func (w world) membersServe() bool { return w.ensemble != nil && w.membersRun && w.joined }
+
+func serviceWorks(w world) bool {
+	if w.clientsMoved() {
+		return w.membersServe()
+	}
+	return w.upToDate() > 0
+}
+
+func (m *model) namesWork(w world) bool {
+	atMembers := hostalias.Active(w.headless) && !w.staleNames
+	return !m.aliases || atMembers || w.upToDate() > 0
+}
+
+func checkVoters(w world) error {
 	namesAtSource := !hostalias.Active(w.headless) && !w.staleNames
-	namesAtMembers := hostalias.Active(w.headless) && !w.staleNames
 	sourceQuorum := w.count(serving) >= majority && namesAtSource // its servers find one another by these names
-	membersServe := w.ensemble != nil && w.membersRun && w.joined
 	switch {
-	case w.membersVote && !membersServe, !w.membersVote && !sourceQuorum:
+	case w.membersVote && !w.membersServe(), !w.membersVote && !sourceQuorum:
 		return errQuorumLost
-	case w.membersVote && w.sourceScaledUp(): // its new Pods would not know of the cutover
+	case w.membersVote && w.sourceScaledUp() && w.set.UID != reinstalledUID: // its new Pods would not know of the cutover
 		return errTwoEnsembles
-	case w.clientsMoved() && !membersServe, !w.clientsMoved() && w.count(serving) == 0, m.aliases && !namesAtMembers && w.count(serving) == 0:
-		return errNoServer
 	default:
 		return nil
 	}
 }
 
-func checkOffline(w *world, by command) error {
+// clientsUseCopy reports whether clients can reach the members. They keep their connections when a Service changes.
+func (w world) clientsUseCopy() bool {
+	return w.clientsMoved() || hostalias.Active(w.headless) || w.membersAhead
+}
+
+// recordConsent notes which loss the user has accepted with a command that has just made a write.
+func (m *model) recordConsent(before world, w *world, by command) {
+	switch by {
+	case discardWrites:
+		begins := m.savedState(before).Phase != state.PhaseRollingBack && m.savedState(*w).Phase == state.PhaseRollingBack
+		w.lossAccepted = w.lossAccepted || (begins && w.clientsUseCopy())
+	case keepMembers, forceCancel:
+		if m.savedState(*w).Phase == state.PhaseAccepted && !w.sourceScaledUp() {
+			w.sourceGivenUpBy, w.sourceAhead = cmp.Or(w.sourceGivenUpBy, by), false
+		}
+	}
+}
+
+func (m *model) checkOffline(w *world) error {
+	if w.sourceScaledUp() || w.sourceStopped() {
+		w.sourceGivenUpBy = ""
+	}
+	if w.sourceStopped() && m.savedState(*w).Phase != state.PhaseRollingBack {
+		w.lossAccepted = false
+	}
 	sourceWrites := w.count(serving, terminating) >= majority
-	// Clients keep their connections when a Service changes.
-	connected := w.clientsMoved() || hostalias.Active(w.headless) || w.membersAhead
-	membersWrite := w.hasCopy && w.membersRun && connected
-	w.sourceAhead = w.sourceAhead || (sourceWrites && w.hasCopy)
+	membersWrite := w.hasCopy && w.membersRun && w.clientsUseCopy()
+	w.sourceAhead = w.sourceAhead || (sourceWrites && w.hasCopy && w.sourceGivenUpBy == "")
 	w.membersAhead = w.membersAhead || membersWrite
-	w.lossAccepted = w.lossAccepted || (connected && by == discardWrites)
 	switch {
-	case sourceWrites && membersWrite:
+	case sourceWrites && membersWrite && w.sourceGivenUpBy != forceCancel: // which does not wait for Pods that may never exit
 		return errTwoEnsembles
-	case membersWrite && w.sourceAhead && !w.membersKept, sourceWrites && w.membersAhead && !w.lossAccepted:
+	case membersWrite && w.sourceAhead, sourceWrites && w.membersAhead && !w.lossAccepted:
 		return errWritesLost
 	default:
 		return nil
@@ -100,17 +139,17 @@ func (m *model) checkEnd(w world, c command) error {
 
 // mayRefuse reports whether the migration has gone too far in the other direction for a command.
 func (m *model) mayRefuse(w world, c command) bool {
-	offered := cmp.Or(m.report(w, run).NextAction(), &action.Action{}).Name
 	switch phase := m.savedState(w).Phase; {
-	case c != discardWrites && offered == keepMembers.step(), c == run && offered == startMembers.step(): // the user must choose
-		return true
 	case c == run:
 		requested := w.ensemble != nil && w.ensemble.Spec.Bootstrap.Stage() == v1alpha1.MigrationRollback
-		return requested || phase == state.PhaseRollingBack || phase == state.PhaseDiscarding
+		impossible := w.membersVote && w.upToDate() < majority
+		return (requested && !impossible) || phase == state.PhaseRollingBack || phase == state.PhaseDiscarding
 	case m.offline:
-		return c == rollback && phase == state.PhaseAccepted
+		// The plan cannot tell whether a change to the source has also taken clients from the members.
+		changed := w.formed && phase == "" && w.ensemble.Annotations[state.AnnotationCopied] != state.Revision(w.set)
+		return c == rollback && (phase == state.PhaseAccepted || changed)
 	case w.membersVote:
-		return w.count(serving) < majority
+		return w.upToDate() < majority
 	default: // enable-reconfig was interrupted
 		return w.set != nil && w.set.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
 	}
@@ -118,8 +157,7 @@ func (m *model) mayRefuse(w world, c command) bool {
 
 func (m *model) migrated(w world) bool {
 	membersServe := w.membersRun && (w.membersVote || w.hasCopy)
-	sourceStopped := !w.sourceScaledUp() && w.count(gone) == servers
-	return membersServe && sourceStopped && w.clientsMoved() && hostalias.Active(w.headless) == m.aliases && w.policy == nil
+	return membersServe && w.sourceStopped() && w.clientsMoved() && hostalias.Active(w.headless) == m.aliases && w.policy == nil
 }
 
 func (m *model) rolledBack(w world) bool {

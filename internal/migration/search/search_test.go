@@ -4,13 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/internal/migration/migrationtest"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/action"
+	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
@@ -20,7 +23,7 @@ type transition struct {
 	by   command // empty for everything but the plugin
 	to   world
 	err  error // the step itself is unsafe
-	// optional marks the user's interventions, which can delay a command forever.
+	// optional marks faults and the user's interventions, which can delay a command forever.
 	optional bool
 }
 
@@ -52,7 +55,7 @@ func (m *model) search(start world, commands ...command) (graph, error) {
 		for j := range n.next {
 			step := &n.next[j]
 			child := &node{parent: n, step: strings.TrimSpace(string(step.by) + " " + step.name)}
-			if err := errors.Join(step.err, m.check(&step.to, step.by)); err != nil {
+			if err := errors.Join(step.err, m.check(w, step)); err != nil {
 				return g, fmt.Errorf("%w:%s", err, child.trace())
 			}
 			if g[step.to] == nil {
@@ -85,10 +88,11 @@ func (m *model) transitions(w world, commands []command) []transition {
 	for _, c := range commands {
 		next = append(next, m.decide(w, c)...)
 	}
-	return next
+	return append(next, m.injectFaults(w)...)
 }
 
-// terminates checks that every path on which only one command runs is finite, and ends in the right state.
+// terminates checks that every path on which only one command runs, with the steps that it offers, is finite
+// and ends in the right state.
 func (m *model) terminates(g graph, w world, c command, finished map[*node]bool) error {
 	n := g[w]
 	switch done, seen := finished[n]; {
@@ -100,7 +104,8 @@ func (m *model) terminates(g graph, w world, c command, finished map[*node]bool)
 	finished[n] = false
 	last := true
 	for _, step := range n.next {
-		if other := step.by != "" && step.by != c; other || step.optional {
+		offered := c == run && step.by.step() != "" && !m.cancelsOffline(step.by)
+		if other := step.by != "" && step.by != c && !offered; other || step.optional {
 			continue
 		}
 		last = false
@@ -119,37 +124,71 @@ func (m *model) terminates(g graph, w world, c command, finished map[*node]bool)
 }
 
 func (m *model) commands() []command {
+	commands := []command{run, rollback}
 	if m.offline {
-		return []command{run, rollback, discardWrites}
+		commands = append(commands, discardWrites)
 	}
-	return []command{run, rollback}
+	if m.cancels {
+		commands = append(commands, cancel)
+	}
+	if m.unreliable {
+		commands = append(commands, forceCancel)
+	}
+	return commands
+}
+
+// searchScenario searches with all of the scenario's commands.
+func (m *model) searchScenario() (graph, error) {
+	w := m.start()
+	for m.fromEnd && !m.migrated(w) {
+		next := slices.DeleteFunc(m.transitions(w, []command{run}), func(step transition) bool { return step.optional })
+		if len(next) == 0 {
+			return nil, errUnfinished
+		}
+		require.NoError(m.t, m.check(w, &next[0]))
+		w = next[0].to
+	}
+	return m.search(w, m.commands()...)
 }
 
 var (
 	live     = scenario{aliases: true}
 	offline  = scenario{aliases: true, offline: true}
 	reconfig = scenario{withoutReconfig: true}
+
+	liveFaults    = scenario{aliases: true, faults: true}
+	offlineFaults = scenario{aliases: true, offline: true, faults: true}
+	cancellation  = scenario{offline: true, cancels: true}
+	failedStart   = scenario{offline: true, cancels: true, unreliable: true, fromEnd: true}
 )
+
+// sampled reports whether this run searches a scenario. The two longest take turns.
+func (s scenario) sampled() bool {
+	return !s.cancels || slices.Contains(prereq.Rotate([]scenario{cancellation, failedStart}, 1), s)
+}
 
 func TestEveryInterruptionResumesAndRollsBack(t *testing.T) {
 	t.Parallel()
-	const common = "create prepare move-clients return-clients restore-services delete-ensemble delete-volumes delete-state "
+	const common = "move-clients return-clients restore-services delete-ensemble delete-volumes delete-state "
 	for name, tt := range map[string]struct {
 		scenario
-		steps  string // that the search must reach
-		single []command
+		steps string // that the search must reach
 	}{
-		"live":                             {live, "orphan-source cutover move-names delete-source finish return-names return-votes recreate-source", nil},
-		"live without reconfig or aliases": {reconfig, "enable-reconfig cutover delete-source return-votes", nil},
-		"offline":                          {offline, "stop-source copy accept-copy move-names begin-rollback stop-members return-names start-source", nil},
-		"offline without aliases":          {scenario{offline: true}, "accept-copy start-source cancel-rollback keep-members start-members", []command{cancel, keepMembers, startMembers}},
+		"live":                             {liveFaults, "orphan-source cutover move-names delete-source finish return-names return-votes recreate-source cancel-rollback orphan-reinstalled delete-reinstalled"},
+		"live without reconfig or aliases": {reconfig, "enable-reconfig cutover delete-source return-votes"},
+		"offline":                          {offlineFaults, "keep-members stop-source copy accept-copy move-names begin-rollback stop-members return-names start-source"},
+		"offline without aliases":          {cancellation, "accept-copy start-source cancel-rollback keep-members start-members"},
+		"offline with a failed start":      {failedStart, "cancel-rollback keep-members start-members"},
 	} {
+		if !tt.sampled() {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, tt.scenario)
 			checks := map[string]bool{}
 			m.mutate = func(a *action.Action) { checks[describeChecks(a)] = true }
-			g, err := m.search(m.start(), append(m.commands(), tt.single...)...)
+			g, err := m.searchScenario()
 			t.Logf("%d states", len(g))
 			require.NoError(t, err)
 			golden.Compare(t, "testdata/"+strings.ReplaceAll(name, " ", "-")+".txt", strings.Join(slices.Sorted(maps.Keys(checks)), ""))
@@ -166,11 +205,11 @@ func TestEveryInterruptionResumesAndRollsBack(t *testing.T) {
 	}
 }
 
-// describeChecks returns a line with the tasks of an action in their order, and the number of writes after a refusal.
+// describeChecks returns a line with the tasks and changes of an action in their order, and the number of writes after a refusal.
 func describeChecks(a *action.Action) string {
 	tasks := slices.Concat(a.Inform, a.Check)
 	for _, write := range a.Writes {
-		tasks = slices.Concat(tasks, write.Before, []action.Task{"write"}, write.After)
+		tasks = slices.Concat(tasks, write.Before, []action.Task{action.Task(reflect.TypeOf(write.Change).Name())}, write.After)
 	}
 	return fmt.Sprintf("%s %v, otherwise %d\n", a.Name, slices.Compact(slices.Concat(tasks, a.Verify)), len(a.Otherwise))
 }
@@ -189,8 +228,12 @@ func TestTheSearchRejectsAMutatedPlan(t *testing.T) {
 		}
 	}
 	bareLastWrite := func(a *action.Action) { a.Writes[len(a.Writes)-1].Before = nil }
+	noWrites := func(a *action.Action) { a.Writes = nil }
+	reversed := func(a *action.Action) { slices.Reverse(a.Writes) }
+	resetService := also(action.Update{To: &migrationtest.Bitnami(servers).Services[0]})
+	deleteClaim := also(action.Remove(&migrationtest.Bitnami(servers).Claims[0]))
 	startSource := also(action.RecreateSet{Set: migrationtest.Bitnami(servers).Source.Set})
-	for name, tt := range map[string]struct {
+	mutants := map[string]struct {
 		scenario
 		step   string
 		mutate func(*action.Action)
@@ -205,9 +248,20 @@ func TestTheSearchRejectsAMutatedPlan(t *testing.T) {
 		"no new backup after a kill":    {offline, "stop-members", bareLastWrite, errDataDeleted},
 		"no backup":                     {offline, "stop-members", bareWrites, errDataDeleted},
 		"the source does not serve yet": {offline, "delete-ensemble", noCheck, errDataDeleted},
-		"deletion before its record":    {live, "delete-ensemble", func(a *action.Action) { slices.Reverse(a.Writes) }, errUnfinished},
-		"a step has no effect":          {live, "move-clients", func(a *action.Action) { a.Writes = nil }, errEndless},
-	} {
+		"deletion before its record":    {live, "delete-ensemble", reversed, errUnfinished},
+		"a step has no effect":          {live, "move-clients", noWrites, errEndless},
+
+		"a live rollback stays requested":        {liveFaults, "cancel-rollback", noWrites, errEndless},
+		"a cancellation recreates the source":    {liveFaults, "cancel-rollback", startSource, errTwoEnsembles},
+		"clients go to a reinstalled source":     {liveFaults, "orphan-reinstalled", resetService, errNoServer},
+		"a reinstalled source loses a PVC":       {liveFaults, "delete-reinstalled", deleteClaim, errDataDeleted},
+		"keep-members leaves the source running": {offlineFaults, "keep-members", noWrites, errEndless},
+		"a cancellation ignores writes":          {failedStart, "cancel-rollback", noCheck, errWritesLost},
+		"members start before the source stops":  {failedStart, "cancel-rollback", reversed, errTwoEnsembles},
+		"start-members starts the source too":    {failedStart, "start-members", startSource, errTwoEnsembles},
+	}
+	for _, name := range prereq.Rotate(slices.Sorted(maps.Keys(mutants)), 7) {
+		tt := mutants[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, tt.scenario)
@@ -216,7 +270,36 @@ func TestTheSearchRejectsAMutatedPlan(t *testing.T) {
 					tt.mutate(a)
 				}
 			}
-			if _, err := m.search(m.start(), m.commands()...); !errors.Is(err, tt.want) {
+			if _, err := m.searchScenario(); !errors.Is(err, tt.want) {
+				t.Errorf("got %v, want %v", err, tt.want)
+			}
+		})
+	}
+}
+
+func TestTheSearchRejectsAWrongCondition(t *testing.T) {
+	t.Parallel()
+	copiedAt := func(snap *state.Snapshot, revision string) {
+		if snap.Target.Ensemble != nil && snap.Target.Formed {
+			snap.Target.Ensemble = snap.Target.Ensemble.DeepCopy()
+			snap.Target.Ensemble.Annotations[state.AnnotationCopied] = revision
+		}
+	}
+	for name, tt := range map[string]struct {
+		scenario
+		mislead func(*state.Snapshot)
+		want    error
+	}{
+		"--discard-writes is implied":      {offline, func(s *state.Snapshot) { s.DiscardWrites = true }, errWritesLost},
+		"keep-members is always needed":    {offline, func(s *state.Snapshot) { copiedAt(s, "other") }, errNeedlessStop},
+		"keep-members is never needed":     {offlineFaults, func(s *state.Snapshot) { copiedAt(s, "") }, errWritesLost},
+		"new Pods can take the votes back": {liveFaults, func(s *state.Snapshot) { s.Target.FormedAt = later }, errNoServer},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := newModel(t, tt.scenario)
+			m.mislead = tt.mislead
+			if _, err := m.searchScenario(); !errors.Is(err, tt.want) {
 				t.Errorf("got %v, want %v", err, tt.want)
 			}
 		})

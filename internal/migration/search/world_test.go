@@ -25,6 +25,7 @@ type podPhase int
 
 const (
 	gone     podPhase = iota
+	waiting           // its container does not run
 	starting          // ready, as with Bitnami's probe, but not yet part of the quorum
 	serving
 	terminating // may still serve, or stop at any moment
@@ -36,6 +37,7 @@ type sourcePod struct {
 	phase    podPhase
 	reconfig bool // runs with reconfigEnabled=true
 	late     bool // created after the members record
+	crashed  bool
 }
 
 // world is one state of the model. Equal objects have equal pointers, so that worlds can be compared.
@@ -54,13 +56,14 @@ type world struct {
 
 	// What no snapshot shows.
 	membersVote, hasCopy      bool
-	sourceAhead, membersAhead bool // of the offline copy, by writes that the other side lacks
-	lossAccepted              bool // with --discard-writes
-	membersKept               bool // with keep-members, which gives up the writes of the source
+	sourceAhead, membersAhead bool    // of the offline copy, by writes that the other side lacks
+	lossAccepted              bool    // of the members' writes, for the rollback that --discard-writes began
+	sourceGivenUpBy           command // which accepted the loss of the source's writes, until its Pods have exited
 	backedUp, discarded       bool
 	staleNames                bool // caches may have the addresses from before the last switch
 
-	cancellations int
+	cancellations        int  // of an offline rollback
+	evicted, reinstalled bool // the faults so far
 
 	// The running command.
 	pending  *operation
@@ -78,6 +81,20 @@ func (w world) count(phases ...podPhase) (n int) {
 
 func (w world) sourceScaledUp() bool { return w.set != nil && *w.set.Spec.Replicas > 0 }
 
+func (w world) sourceStopped() bool { return !w.sourceScaledUp() && w.count(gone) == servers }
+
+// upToDate counts the source's servers that serve the voters' data. A Pod from after the cutover does not know of it.
+func (w world) upToDate() (n int) {
+	for _, pod := range w.pods {
+		if outdated := pod.late && w.membersVote; pod.phase == serving && !outdated {
+			n++
+		}
+	}
+	return n
+}
+
+func (w world) faulted() bool { return w.evicted || w.reinstalled }
+
 func (w world) clientsMoved() bool { return w.client.Spec.Selector[v1alpha1.LabelEnsemble] != "" }
 
 // killed returns the world without the running command.
@@ -92,6 +109,10 @@ func (w world) killed() world {
 // scenario is what stays the same during a search.
 type scenario struct {
 	offline, aliases, withoutReconfig bool
+	faults                            bool // see [model.injectFaults]
+	cancels                           bool // the user can cancel an offline rollback
+	unreliable                        bool // after the copy, the source's containers can wait to start, and can crash
+	fromEnd                           bool // the search begins after a complete migration
 }
 
 // model connects worlds to the real plan.
@@ -102,8 +123,11 @@ type model struct {
 	objects    map[string]action.Object // by their JSON
 	operations map[operationKey]*operation
 	decoded    map[*corev1.ConfigMap]state.Saved
+	records    map[*v1alpha1.ZooKeeperEnsemble]state.Record
 	// mutate, if set, changes each planned action.
 	mutate func(*action.Action)
+	// mislead, if set, changes each snapshot, which has the effect of a wrong condition in the plan.
+	mislead func(*state.Snapshot)
 }
 
 func newModel(t *testing.T, s scenario) *model {
@@ -112,6 +136,7 @@ func newModel(t *testing.T, s scenario) *model {
 	m := &model{
 		scenario: s, t: t, original: migrationtest.Apply(migrationtest.Bitnami(servers), isolated),
 		objects: map[string]action.Object{}, operations: map[operationKey]*operation{}, decoded: map[*corev1.ConfigMap]state.Saved{},
+		records: map[*v1alpha1.ZooKeeperEnsemble]state.Record{},
 	}
 	m.original.Source.Set.Spec.ServiceName = "old-headless"
 	m.original.Source.Set.Spec.Template.Spec = m.original.Source.Pods[0].Spec
@@ -172,7 +197,7 @@ func (m *model) snapshot(w world, c command) *state.Snapshot {
 		Request: m.original.Request, Saved: m.savedState(w), SavedIn: w.saved,
 		Services: []corev1.Service{*w.client, *w.headless}, Claims: slices.Clone(m.original.Claims), Policies: slices.Clone(m.original.Policies),
 	}
-	snap.Offline, snap.Run, snap.Rollback, snap.DiscardWrites = m.offline, c == run, c == rollback || c == discardWrites, c == discardWrites
+	snap.Offline, snap.Run, snap.Rollback, snap.DiscardWrites = m.offline, c == run, c == rollback || c == discardWrites, c == discardWrites || c == forceCancel
 	snap.Step = c.step()
 	if w.policy != nil {
 		snap.Policies = append(snap.Policies, *w.policy)
@@ -182,6 +207,9 @@ func (m *model) snapshot(w world, c command) *state.Snapshot {
 	}
 	m.observeTarget(w, snap)
 	m.observeSource(w, snap)
+	if m.mislead != nil {
+		m.mislead(snap)
+	}
 	return snap
 }
 
@@ -190,9 +218,12 @@ func (m *model) observeTarget(w world, snap *state.Snapshot) {
 		return metav1.ObjectMeta{Name: name, Labels: workload.EnsembleSelector("zk")}
 	}
 	if w.ensemble != nil {
-		record, err := state.RecordOf(w.ensemble)
-		require.NoError(m.t, err)
-		snap.Target.Ensemble, snap.Record = w.ensemble, record
+		if _, known := m.records[w.ensemble]; !known {
+			record, err := state.RecordOf(w.ensemble)
+			require.NoError(m.t, err)
+			m.records[w.ensemble] = record
+		}
+		snap.Target.Ensemble, snap.Record = w.ensemble, m.records[w.ensemble]
 	}
 	if w.formed {
 		snap.Target.Formed, snap.Target.FormedAt = true, formedAt
@@ -229,6 +260,12 @@ func (m *model) observeSource(w world, snap *state.Snapshot) {
 		}
 		if p.phase != serving {
 			server.Err = errors.New("not serving")
+		}
+		if p.phase == waiting {
+			pod.Status = corev1.PodStatus{}
+			if p.crashed {
+				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{RestartCount: 1, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{}}}}
+			}
 		}
 		if p.phase == terminating {
 			pod.DeletionTimestamp = &later
