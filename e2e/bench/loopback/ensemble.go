@@ -8,7 +8,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,14 +19,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
-)
-
-// QuorumPort is the quorum port of every server at first.
-const QuorumPort = 2888
-
-const (
-	clientPort   = 2181
-	electionPort = 3888
 )
 
 const (
@@ -58,10 +49,8 @@ type Ensemble struct {
 
 // Server is a server's directory and its current JVM.
 type Server struct {
-	ID int64
+	zkserver.Peer
 
-	host    string
-	folder  string
 	process *zkserver.Process
 }
 
@@ -74,15 +63,13 @@ func New(o Options) (*Ensemble, error) {
 			return nil, err
 		}
 	}
-	prefix, err := FreeAddresses()
+	subnet, err := zkserver.FreeSubnet()
 	if err != nil {
 		return nil, err
 	}
 	e := &Ensemble{options: o, folder: folder, Password: rand.Text()}
-	for id := range int64(voters) {
-		e.Servers = append(e.Servers, &Server{
-			ID: id + 1, host: fmt.Sprintf("%s.%d", prefix, id+1), folder: filepath.Join(folder, fmt.Sprint(id+1)),
-		})
+	for id := 1; id <= voters; id++ {
+		e.Servers = append(e.Servers, &Server{Peer: subnet.Peer(id, filepath.Join(folder, strconv.Itoa(id)))})
 	}
 	for _, s := range e.Servers {
 		if err := e.prepare(s); err != nil {
@@ -92,38 +79,10 @@ func New(o Options) (*Ensemble, error) {
 	return e, nil
 }
 
-// FreeAddresses returns the first three octets of unused loopback addresses.
-func FreeAddresses() (string, error) {
-	for n := range 250 {
-		prefix := fmt.Sprintf("127.89.%d", (os.Getpid()+n)%250)
-		listener, err := net.Listen("tcp", fmt.Sprintf("%s.1:%d", prefix, clientPort))
-		if err == nil {
-			return prefix, listener.Close()
-		}
-	}
-	return "", errors.New("no free loopback addresses")
-}
-
-// Line is a server's line in the server list.
-func (s *Server) Line(quorumPort int) zkconfig.Server {
-	return zkconfig.Server{
-		ID: s.ID, Role: zkconfig.Participant, ClientHost: s.host, ClientPort: clientPort,
-		Addresses: []zkconfig.Address{{Host: s.host, QuorumPort: quorumPort, ElectionPort: electionPort}},
-	}
-}
-
-// ClientAddr is where the server serves clients.
-func (s *Server) ClientAddr() string { return net.JoinHostPort(s.host, strconv.Itoa(clientPort)) }
-
-// Data is the server's data directory.
-func (s *Server) Data() string { return filepath.Join(s.folder, "data") }
-
 // prepare writes what the agent of a new member would write, with the marker
 // that lets a blank disk vote in the formation of the ensemble.
 func (e *Ensemble) prepare(s *Server) error {
 	properties := append(workload.Defaults(),
-		zkconfig.Property{Key: "dataDir", Value: s.Data()},
-		zkconfig.Property{Key: "dataLogDir", Value: s.Data()},
 		zkconfig.Property{Key: "DigestAuthenticationProvider.superDigest", Value: agentapi.SuperuserDigest(e.Password)})
 	for _, override := range e.options.Set {
 		properties = slices.DeleteFunc(properties, func(p zkconfig.Property) bool { return p.Key == override.Key })
@@ -131,16 +90,11 @@ func (e *Ensemble) prepare(s *Server) error {
 	}
 	for i, p := range properties {
 		if p.Key == "metricsProvider.httpHost" || p.Key == "secureClientPortAddress" { // unlike Pods, the servers share 127.0.0.1
-			properties[i].Value = s.host
+			properties[i].Value = s.Host
 		}
 	}
-	for _, other := range e.Servers {
-		line := other.Line(QuorumPort)
-		properties = append(properties, zkconfig.Property{Key: line.Key(), Value: line.Value()})
-	}
-	return zkserver.WriteTree(s.folder, 0o600, map[string]string{
-		"data/myid": zkconfig.FormatMyID(s.ID), "data/initialize": "", "conf/zoo.cfg": properties.Render(),
-	})
+	s.Config, s.ServerList = properties.Render(), zkserver.ServerList(e.Servers...)
+	return errors.Join(s.Configure(), os.WriteFile(filepath.Join(s.DataDir(), "initialize"), nil, 0o600))
 }
 
 // Start starts the server's JVM with the flags that the operator sets, and the
@@ -151,15 +105,12 @@ func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 		return err
 	}
 	jvm.Java = e.options.Java
-	s.process, err = zkserver.StartLogged(jvm.Command(ctx, s.folder), filepath.Join(s.folder, "log"))
+	s.process, err = zkserver.StartLogged(jvm.Command(ctx, s.Dir), filepath.Join(s.Dir, "server.log"))
 	return err
 }
 
 // Collector is what a new member has in a container of which the heap is 60 %.
-func (e *Ensemble) Collector() string { return Collector(e.options.HeapMiB) }
-
-// Collector is [Ensemble.Collector] for any heap.
-func Collector(heapMiB int) string { return zkserver.Collector(heapMiB) }
+func (e *Ensemble) Collector() string { return zkserver.Collector(e.options.HeapMiB) }
 
 // StartAll returns when all servers vote and serve in sync.
 func (e *Ensemble) StartAll(ctx context.Context) error {
@@ -191,17 +142,17 @@ func (e *Ensemble) Remove() error {
 	}
 	var errs []error
 	for _, s := range e.Servers {
-		errs = append(errs, os.RemoveAll(s.Data()))
+		errs = append(errs, os.RemoveAll(s.DataDir()))
 	}
 	return errors.Join(errs...)
 }
 
 // Server is the server of an id.
-func (e *Ensemble) Server(id int64) *Server { return e.Servers[id-1] }
+func (e *Ensemble) Server(id int) *Server { return e.Servers[id-1] }
 
 // Epoch returns the leader's epoch.
-func (e *Ensemble) Epoch(ctx context.Context, leader int64) (uint64, error) {
-	answer, err := fourletter.Ask(ctx, fourletter.Timeout, e.Server(leader).ClientAddr(), "srvr")
+func (e *Ensemble) Epoch(ctx context.Context, leader int) (uint64, error) {
+	answer, err := fourletter.Ask(ctx, fourletter.Timeout, e.Server(leader).Addr, "srvr")
 	if err != nil {
 		return 0, err
 	}

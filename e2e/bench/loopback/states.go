@@ -10,16 +10,16 @@ import (
 )
 
 // States are the servers' responses to mntr, by ID.
-type States = fourletter.States[int64]
+type States = fourletter.States[int]
 
 // pollInterval is short compared with what is measured, and cheap for the servers.
 const pollInterval = 50 * time.Millisecond
 
 // Await polls all servers until want accepts their states.
 func (e *Ensemble) Await(ctx context.Context, limit time.Duration, want func(States) bool) (all States, err error) {
-	addrs := map[int64]string{}
+	addrs := map[int]string{}
 	for _, s := range e.Servers {
-		addrs[s.ID] = s.ClientAddr()
+		addrs[s.ID] = s.Addr
 	}
 	err = poll.Until(ctx, pollInterval, limit, func(ctx context.Context) error {
 		if all = fourletter.AskAll(ctx, addrs); !want(all) {

@@ -69,7 +69,7 @@ func measureSetting(ctx context.Context, out io.Writer, o options, s jvmSetting)
 	if _, err := e.form(ctx, seededZnodes, o.dataBytes, 2); err != nil {
 		return err
 	}
-	conn, done, err := session.Connect(ctx, e.members[0].clientAddr())
+	conn, done, err := session.Connect(ctx, e.members[0].Addr)
 	if err != nil {
 		return err
 	}

@@ -5,65 +5,61 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/e2e/bench/loopback"
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // ensemble is three members at first, and the files that the operator would mount for them.
 type ensemble struct {
 	members                  []*member
 	folder, mounts, password string
-	prefix                   string // of the members' addresses
+	subnet                   zkserver.Subnet
 	agent, agentFlag         string
 }
 
 // newEnsemble writes the mounted files, and starts no member.
 func newEnsemble(o *options, folder string, heapMiB int, agentFlag string) (*ensemble, error) {
-	prefix, errPrefix := loopback.FreeAddresses()
+	subnet, errSubnet := zkserver.FreeSubnet()
 	agent, errAgent := filepath.Abs(o.agent)
 	jvm, errJVM := zkserver.BenchmarkJVM(o.jars, o.logging, heapMiB)
-	if err := errors.Join(errPrefix, errAgent, errJVM); err != nil {
+	if err := errors.Join(errSubnet, errAgent, errJVM); err != nil {
 		return nil, err
 	}
 	jvm.Flags = append(jvm.Flags, o.jvmFlags...)
-	e := &ensemble{folder: folder, mounts: filepath.Join(folder, "mounts"), password: rand.Text(), prefix: prefix, agent: agent, agentFlag: agentFlag}
-	var servers zkconfig.Membership
+	e := &ensemble{folder: folder, mounts: filepath.Join(folder, "mounts"), password: rand.Text(), subnet: subnet, agent: agent, agentFlag: agentFlag}
 	for range 3 {
-		m, err := e.addMember()
-		if err != nil {
+		if err := e.addMember(); err != nil {
 			return nil, err
 		}
-		servers.Servers = append(servers.Servers, m.line())
 	}
 	return e, errors.Join(
 		e.mount("server", jvm.Script("echo $$ >"+pidFile)),
 		e.mount("superuser/"+agentapi.Digest, agentapi.SuperuserDigest(e.password)),
 		e.mount("formation/"+agentapi.FormationStateKey, string(agentapi.FormationClosed)),
-		e.mount("formation/"+agentapi.FormationServersKey, servers.Lines()),
+		e.mount("formation/"+agentapi.FormationServersKey, zkserver.ServerList(e.members...)),
 	)
 }
 
 // addMember configures the next ordinal, and does not start it.
-func (e *ensemble) addMember() (*member, error) {
+func (e *ensemble) addMember() error {
 	i := len(e.members)
 	m := &member{
-		ordinal: i, host: fmt.Sprintf("%s.%d", e.prefix, i+1), folder: filepath.Join(e.folder, fmt.Sprint("zk-", i)),
-		mounts: e.mounts, program: e.agent, flag: e.agentFlag,
+		Peer:    e.subnet.Peer(i+1, filepath.Join(e.folder, fmt.Sprint("zk-", i))),
+		ordinal: i, mounts: e.mounts, program: e.agent, flag: e.agentFlag,
 	}
 	e.members = append(e.members, m)
-	config := fmt.Sprintf("%sdataDir=%s\ndataLogDir=%[2]s\n", workload.Defaults().Render(), m.path("data"))
-	return m, e.mount(filepath.Join(m.configMount(), agentapi.ZooCfg), config)
+	m.Config = workload.Defaults().Render() + "dataLogDir=" + m.DataDir() + "\n"
+	return e.mount(filepath.Join(m.configMount(), agentapi.ZooCfg), m.ZooCfg())
 }
 
 func (e *ensemble) mount(name, content string) error {
@@ -79,7 +75,7 @@ func (e *ensemble) form(ctx context.Context, znodes, dataBytes, leader int) (siz
 	data := testtree.Random(dataBytes)
 	tree := testtree.Tree{Count: znodes, Znode: func(i int) (string, []byte) { return pathOf(i), data }}
 	for _, m := range e.members {
-		file := func(name string) string { return m.path("data", "version-2", name) }
+		file := func(name string) string { return filepath.Join(m.Files(), name) }
 		if err := os.MkdirAll(file(""), 0o700); err != nil {
 			return 0, err
 		}
@@ -87,7 +83,7 @@ func (e *ensemble) form(ctx context.Context, znodes, dataBytes, leader int) (siz
 			size, err = tree.WriteSnapshot(file(seedName), seedZxid)
 		} else {
 			// A plain leader overwrites the snapshot in place, so the members cannot share it.
-			err = os.CopyFS(file(""), os.DirFS(e.members[0].path("data", "version-2")))
+			err = os.CopyFS(file(""), os.DirFS(e.members[0].Files()))
 		}
 		seedEpoch := "1"
 		if m.ordinal == leader {
@@ -121,7 +117,7 @@ func (e *ensemble) startWithLeader(ctx context.Context, leader int) error {
 
 // recordMembers writes the members record, as the operator does.
 func (e *ensemble) recordMembers(ctx context.Context) error {
-	conn, done, err := session.Connect(ctx, e.members[0].clientAddr())
+	conn, done, err := session.Connect(ctx, e.members[0].Addr)
 	if err != nil {
 		return err
 	}
@@ -137,7 +133,7 @@ func (e *ensemble) recordMembers(ctx context.Context) error {
 func (e *ensemble) awaitSync(ctx context.Context) (order []*member, err error) {
 	addrs := map[*member]string{}
 	for _, m := range e.members {
-		addrs[m] = m.clientAddr()
+		addrs[m] = m.Addr
 	}
 	err = await(ctx, 150*time.Millisecond, e.members, func(ctx context.Context) error {
 		states := fourletter.AskAll(ctx, addrs)
@@ -149,6 +145,22 @@ func (e *ensemble) awaitSync(ctx context.Context) (order []*member, err error) {
 		return nil
 	})
 	return order, err
+}
+
+// update restarts members in turn. It returns the mean times of the agent's checks and of loading the data.
+func (e *ensemble) update(ctx context.Context, order []*member) (meanChecks, meanLoad time.Duration, err error) {
+	for _, m := range order {
+		log.Printf("restarting zk-%d", m.ordinal)
+		checks, loading, err := m.restart(ctx)
+		if err != nil {
+			return 0, 0, err
+		}
+		meanChecks, meanLoad = meanChecks+checks/time.Duration(len(order)), meanLoad+loading/time.Duration(len(order))
+		if _, err := e.awaitSync(ctx); err != nil {
+			return 0, 0, err
+		}
+	}
+	return meanChecks, meanLoad, nil
 }
 
 func (e *ensemble) stop() {

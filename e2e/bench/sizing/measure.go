@@ -59,7 +59,7 @@ func measure(ctx context.Context, o *options, znodes int) (*result, error) {
 
 // fillLog overwrites znodes, so that a restart has a log to check and to replay.
 func fillLog(ctx context.Context, m *member, znodes int, o *options) error {
-	conn, done, err := session.Connect(ctx, m.clientAddr())
+	conn, done, err := session.Connect(ctx, m.Addr)
 	if err != nil {
 		return err
 	}
@@ -73,19 +73,9 @@ func fillLog(ctx context.Context, m *member, znodes int, o *options) error {
 
 // measureRoll restarts the members in the operator's order.
 func (r *result) measureRoll(ctx context.Context, e *ensemble) (err error) {
-	r.noWrites, err = e.timeWithoutWrites(ctx, "/writer-", func(order []*member) error {
-		for _, m := range order {
-			log.Printf("restarting zk-%d", m.ordinal)
-			checks, loading, err := m.restart(ctx)
-			if err != nil {
-				return err
-			}
-			r.checks, r.load = r.checks+checks/time.Duration(len(order)), r.load+loading/time.Duration(len(order))
-			if _, err := e.awaitSync(ctx); err != nil {
-				return err
-			}
-		}
-		return nil
+	r.noWrites, err = e.timeWithoutWrites(ctx, "/writer-", func(order []*member) (err error) {
+		r.checks, r.load, err = e.update(ctx, order)
+		return err
 	})
 	return err
 }
@@ -101,7 +91,7 @@ func (e *ensemble) timeWithoutWrites(ctx context.Context, prefix string, disrupt
 	meter := load.NewMeter(shortestGap)
 	var writers []*load.Writer
 	for _, m := range order {
-		conn, _, err := session.Connect(writing, m.clientAddr())
+		conn, _, err := session.Connect(writing, m.Addr)
 		if err != nil {
 			return 0, err
 		}
@@ -140,7 +130,7 @@ func awaitWrite(ctx context.Context, meter *load.Meter) error {
 
 // checkWrites fails if a member lacks an acknowledged write.
 func checkWrites(ctx context.Context, m *member, writers []*load.Writer) error {
-	conn, done, err := session.Connect(ctx, m.clientAddr())
+	conn, done, err := session.Connect(ctx, m.Addr)
 	if err != nil {
 		return err
 	}
@@ -172,7 +162,7 @@ func (e *ensemble) resyncFollower(ctx context.Context) (*member, time.Duration, 
 		return nil, 0, err
 	}
 	m.stop()
-	if err := os.RemoveAll(m.path("data")); err != nil {
+	if err := os.RemoveAll(m.DataDir()); err != nil {
 		return nil, 0, err
 	}
 	began := time.Now()
@@ -184,7 +174,7 @@ func (e *ensemble) resyncFollower(ctx context.Context) (*member, time.Duration, 
 }
 
 func (m *member) checkZnode(ctx context.Context, path string) error {
-	conn, done, err := session.Connect(ctx, m.clientAddr())
+	conn, done, err := session.Connect(ctx, m.Addr)
 	if err != nil {
 		return err
 	}

@@ -21,36 +21,26 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // member is an agent, its server and their folder.
 type member struct {
-	ordinal        int
-	host           string
-	folder, mounts string
-	program        string // the agent
-	flag           string // of the agent
+	zkserver.Peer
+
+	ordinal int
+	mounts  string
+	program string // the agent
+	flag    string // of the agent
 
 	agent     *zkserver.Process
 	starts    int
 	agentPeak int64 // bytes, over all starts
 }
 
-func (m *member) addr(port int) string { return net.JoinHostPort(m.host, strconv.Itoa(port)) }
-
-func (m *member) clientAddr() string { return m.addr(agentapi.ClientPort) }
-
-// line is the member's entry in a server list.
-func (m *member) line() zkconfig.Server {
-	return zkconfig.Server{
-		ID: int64(m.ordinal + 1), Role: zkconfig.Participant, ClientHost: m.host, ClientPort: agentapi.ClientPort,
-		Addresses: []zkconfig.Address{{Host: m.host, QuorumPort: agentapi.QuorumPort, ElectionPort: agentapi.ElectionPort}},
-	}
-}
+func (m *member) addr(port int) string { return net.JoinHostPort(m.Host, strconv.Itoa(port)) }
 
 func (m *member) path(names ...string) string {
-	return filepath.Join(m.folder, filepath.Join(names...))
+	return filepath.Join(m.Dir, filepath.Join(names...))
 }
 
 // configMount is per member, because zoo.cfg names the data directory.
@@ -63,20 +53,20 @@ const pidFile = "server.pid"
 func (m *member) start(ctx context.Context) (err error) {
 	m.starts++
 	state := m.path(fmt.Sprint("state-", m.starts))
-	if err := errors.Join(os.MkdirAll(state, 0o700), os.MkdirAll(m.path("data"), 0o700), os.RemoveAll(m.path(pidFile))); err != nil {
+	if err := errors.Join(os.MkdirAll(state, 0o700), os.MkdirAll(m.DataDir(), 0o700), os.RemoveAll(m.path(pidFile))); err != nil {
 		return err
 	}
 	mount := func(name string) string { return filepath.Join(m.mounts, name) }
 	line := []string{
 		m.program, agentapi.Run, m.flag, "--host-suffix=zk-servers", "--resolv-conf=",
-		"--data-dir=" + m.path("data"), "--state-dir=" + state, "--tls-dir=" + state, "--server=" + mount("server"),
+		"--data-dir=" + m.DataDir(), "--state-dir=" + state, "--tls-dir=" + state, "--server=" + mount("server"),
 		"--config-dir=" + mount(m.configMount()), "--members-dir=" + mount("members"), "--formation-dir=" + mount("formation"), "--superuser-dir=" + mount("superuser"),
-		"--client-addr=" + m.clientAddr(), "--listen=" + m.addr(agentapi.AgentPort), "--metrics-listen=" + m.addr(agentapi.MetricsPort),
+		"--client-addr=" + m.Addr, "--listen=" + m.addr(agentapi.AgentPort), "--metrics-listen=" + m.addr(agentapi.MetricsPort),
 		"--backup-listen=" + m.addr(agentapi.BackupPort),
 	}
 	agent := zkserver.AgentCommand(ctx, line,
-		fmt.Sprintf("%s=zk-%d", agentapi.EnvPodName, m.ordinal), fmt.Sprintf("%s=%d-%d", agentapi.EnvPodUID, m.ordinal, m.starts), agentapi.EnvPodIP+"="+m.host)
-	agent.Dir = m.folder
+		fmt.Sprintf("%s=zk-%d", agentapi.EnvPodName, m.ordinal), fmt.Sprintf("%s=%d-%d", agentapi.EnvPodUID, m.ordinal, m.starts), agentapi.EnvPodIP+"="+m.Host)
+	agent.Dir = m.Dir
 	m.agent, err = zkserver.StartLogged(agent, m.path("log"))
 	return err
 }
@@ -107,7 +97,7 @@ func (m *member) restart(ctx context.Context) (checks, loading time.Duration, er
 // awaitLoaded waits for a response. The server accepts the connection early, and responds once it has loaded.
 func (m *member) awaitLoaded(ctx context.Context) error {
 	return await(ctx, 20*time.Millisecond, []*member{m}, func(ctx context.Context) error {
-		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.clientAddr(), "ruok"); answer != "imok" {
+		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.Addr, "ruok"); answer != "imok" {
 			return errors.New("the server has not loaded its data")
 		}
 		return nil

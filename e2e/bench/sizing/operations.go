@@ -54,7 +54,7 @@ func (o *operations) run(ctx context.Context, out io.Writer) error {
 	}
 	var servers []string
 	for _, m := range o.members {
-		servers = append(servers, m.clientAddr())
+		servers = append(servers, m.Addr)
 	}
 	if o.clients, err = treemodel.Start(ctx, treemodel.Options{Servers: servers, Rate: 50}); err != nil {
 		return err
@@ -65,7 +65,7 @@ func (o *operations) run(ctx context.Context, out io.Writer) error {
 		do, check func(context.Context) error
 	}{
 		{"import", o.command("import zk -f large.json --yes"), o.checkWorkload},
-		{"update", o.update, o.checkWorkload},
+		{"update", o.updateAll, o.checkWorkload},
 		{"verify", o.command("verify zk"), o.checkWorkload},
 		{"backup", o.command("backup zk -o zk.tar.gz"), o.checkWorkload},
 		{"export", o.command("export zk --path /large -o exported.json"), o.checkWorkload},
@@ -88,35 +88,37 @@ func (o *operations) run(ctx context.Context, out io.Writer) error {
 
 // measure returns the cells with the time of an operation, and the peak resident memory of the processes that outlive it.
 func (o *operations) measure(ctx context.Context, do func(context.Context) error) (string, error) {
-	const resetPeak = "5"
 	o.pluginPeak = 0
-	err := o.eachProcess(func(pid string, _ bool) error {
-		return os.WriteFile("/proc/"+pid+"/clear_refs", []byte(resetPeak), 0o600)
-	})
-	began := time.Now()
-	if err := errors.Join(err, do(ctx)); err != nil {
+	if _, _, err := o.takePeaks(); err != nil {
 		return "", err
 	}
-	took, peaks := time.Since(began), map[bool]int64{}
-	err = o.eachProcess(func(pid string, isServer bool) error {
-		peak, err := peakOf(pid)
-		peaks[isServer] = max(peaks[isServer], peak)
-		return err
-	})
-	return fmt.Sprintf("%.1f s | %d | %d | %d", took.Seconds(), peaks[true]/mib, peaks[false]/mib, o.pluginPeak/mib), err
+	began := time.Now()
+	if err := do(ctx); err != nil {
+		return "", err
+	}
+	took := time.Since(began)
+	server, agent, err := o.takePeaks()
+	return fmt.Sprintf("%.1f s | %d | %d | %d", took.Seconds(), server/mib, agent/mib, o.pluginPeak/mib), err
 }
 
-func (o *operations) eachProcess(visit func(pid string, isServer bool) error) error {
+// takePeaks returns the highest resident memory of a server and of an agent since its last call.
+func (o *operations) takePeaks() (server, agent int64, err error) {
+	take := func(pid string, highest *int64) error {
+		const resetPeak = "5"
+		peak, err := peakOf(pid)
+		*highest = max(*highest, peak)
+		return errors.Join(err, os.WriteFile("/proc/"+pid+"/clear_refs", []byte(resetPeak), 0o600))
+	}
 	for _, m := range o.members {
-		server, err := m.serverPID()
-		if err == nil {
-			err = errors.Join(visit(server, true), visit(strconv.Itoa(m.agent.Command.Process.Pid), false))
-		}
+		pid, err := m.serverPID()
 		if err != nil {
-			return err
+			return 0, 0, err
+		}
+		if err := errors.Join(take(pid, &server), take(strconv.Itoa(m.agent.Command.Process.Pid), &agent)); err != nil {
+			return 0, 0, err
 		}
 	}
-	return nil
+	return server, agent, nil
 }
 
 func (o *operations) command(arguments string) func(context.Context) error {
@@ -129,17 +131,14 @@ func (o *operations) command(arguments string) func(context.Context) error {
 	}
 }
 
-// update restarts the members with the leader last.
-func (o *operations) update(ctx context.Context) error {
+// updateAll restarts the members with the leader last.
+func (o *operations) updateAll(ctx context.Context) error {
 	order, err := o.awaitSync(ctx)
-	for _, m := range order {
-		if err == nil {
-			_, _, err = m.restart(ctx)
-		}
-		if err == nil {
-			_, err = o.awaitSync(ctx)
-		}
+	if err != nil {
+		return err
 	}
+	_, load, err := o.update(ctx, order)
+	log.Printf("a server loaded its data in %.1f s", load.Seconds())
 	return err
 }
 
@@ -169,7 +168,7 @@ func (o *operations) restore(ctx context.Context) error {
 
 func (o *operations) checkWorkload(ctx context.Context) (err error) {
 	for _, m := range o.members {
-		err = errors.Join(err, o.clients.Check(ctx, m.clientAddr()))
+		err = errors.Join(err, o.clients.Check(ctx, m.Addr))
 	}
 	return err
 }

@@ -44,7 +44,7 @@ func (e *ensemble) plugin(ctx context.Context, leader *member, arguments string)
 	}
 	hosts := make([]string, len(e.members))
 	for i, m := range e.members {
-		hosts[i] = m.host
+		hosts[i] = m.Host
 	}
 	command := exec.CommandContext(ctx, program, strings.Fields(arguments)...)
 	command.Dir, command.Stderr = e.folder, os.Stderr

@@ -3,7 +3,6 @@ package zkserver
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -24,14 +23,11 @@ func NewEnsemble(tb testing.TB, release string, size int, properties string) Ens
 	tb.Helper()
 	const defaults = "tickTime=2000\ninitLimit=30\nsyncLimit=15\nstandaloneEnabled=false\nadmin.enableServer=false\n"
 	e := make(Ensemble, size)
-	var list strings.Builder
 	for i := range e {
-		p := FreePorts(tb)
-		e[i] = &Member{ID: i + 1, Release: release, Ports: p, Addr: fmt.Sprint("127.0.0.1:", p.Client), Dir: tb.TempDir(), Config: defaults + properties, tb: tb}
-		fmt.Fprintf(&list, "server.%d=127.0.0.1:%d:%d:participant;%s\n", i+1, p.Quorum, p.Election, e[i].Addr)
+		e[i] = &Member{Peer: NewPeer(i+1, "127.0.0.1", FreePorts(tb), tb.TempDir()), Release: release, tb: tb}
 	}
 	for _, m := range e {
-		m.ServerList = list.String()
+		m.Config, m.ServerList = defaults+properties, ServerList(e...)
 	}
 	return e
 }

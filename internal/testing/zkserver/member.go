@@ -3,7 +3,6 @@ package zkserver
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -17,9 +16,6 @@ import (
 // startTimeout allows for a busy machine.
 const startTimeout = 5 * time.Minute
 
-// Ports are the ports of one server.
-type Ports struct{ Client, Quorum, Election, Admin, Secure int }
-
 // FreePorts reserves the ports of one server until the test ends.
 func FreePorts(tb testing.TB) Ports {
 	tb.Helper()
@@ -30,13 +26,8 @@ func FreePorts(tb testing.TB) Ports {
 type Member struct {
 	// Server is the latest process, or nil before the first start.
 	*Server
-	ID      int
+	Peer
 	Release string
-	Ports   Ports
-	// Addr is the client address, and Dir contains the directories conf, data and log.
-	Addr, Dir string
-	// Config and ServerList follow dataDir in zoo.cfg. The last value of a property applies.
-	Config, ServerList string
 	// Flags are JVM flags for each start.
 	Flags []string
 
@@ -60,7 +51,7 @@ func NewStandalone(tb testing.TB, release, properties string) *Member {
 // Launch starts the server with additional JVM flags, and does not wait for it.
 func (m *Member) Launch(flags ...string) {
 	m.tb.Helper()
-	m.Server = Launch(m.tb, Jars(m.tb, m.Release), m.Dir, "dataDir="+m.Dir+"/data\n"+m.Config+m.ServerList, m.ID, slices.Concat(m.Flags, flags)...)
+	m.Server = Launch(m.tb, Jars(m.tb, m.Release), m.Dir, m.ZooCfg(), m.ID, slices.Concat(m.Flags, flags)...)
 }
 
 // Start launches the server, and returns m once it grants a session.
@@ -88,6 +79,3 @@ func (m *Member) Connect() *zk.Conn {
 	Ensemble{m}.AwaitServing()
 	return Connect(m.tb, m.Addr)
 }
-
-// Files returns the version-2 directory in dataDir.
-func (m *Member) Files() string { return filepath.Join(m.Dir, "data", "version-2") }

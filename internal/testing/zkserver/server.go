@@ -1,6 +1,6 @@
 // Package zkserver runs real ZooKeeper servers on loopback for tests and benchmarks.
 // Most tests use an [Ensemble]. A test that writes the whole zoo.cfg calls [Launch].
-// The benchmark commands use [JVM] and [Process], on which both are built.
+// The benchmark commands use [Peer], [JVM] and [Process], on which both are built.
 package zkserver
 
 import (
@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"syscall"
 	"testing"
@@ -33,7 +32,7 @@ type Server struct {
 // Launch writes zoo.cfg and myid below dir, and starts a server with additional JVM flags.
 func Launch(tb testing.TB, jars, dir, config string, id int, flags ...string) *Server {
 	tb.Helper()
-	WriteFiles(tb, dir, map[string]string{"data/myid": strconv.Itoa(id) + "\n", "log/.keep": "", "conf/zoo.cfg": config})
+	require.NoError(tb, configure(dir, config, id))
 	logging := filepath.Join(root(tb), "hack/lib/zookeeper/conf")
 	jvm := SmallJVM(jars, append([]string{
 		"-Djava.net.preferIPv4Stack=true",
