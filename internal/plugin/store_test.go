@@ -314,3 +314,15 @@ func TestExport_FromArchive(t *testing.T) {
 	l.cutAt = "log/0000000100000008"
 	d.run("", export).expect(t, exitFailed, "no base backup")
 }
+
+func TestASlowDownloadReportsProgress(t *testing.T) {
+	d := &fixture{T: t}
+	d.clock = func() time.Time {
+		d.now = d.now.Add(10 * time.Second)
+		return d.now
+	}
+	got := d.run("", "export --path /"+newLostEnsemble(t).source)
+	if got.code != exitOK || !strings.Contains(got.err, "\nread ") {
+		t.Errorf("exit status %d, and no progress in:\n%s", got.code, got.err)
+	}
+}

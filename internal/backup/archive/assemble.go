@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -46,7 +47,22 @@ type Assembly struct {
 	// StoredLimit is the most bytes to download, 0 for no limit. Above it the error is a [*TooLarge].
 	StoredLimit int64
 	Log         *slog.Logger
+	// Progress is optional.
+	Progress Progress
 }
+
+// Progress observes the long reads of an assembly.
+type Progress interface {
+	// Download wraps the content of the base backup.
+	Download(base io.Reader) io.Reader
+	// Files wraps the downloaded files.
+	Files(files fs.FS) fs.FS
+}
+
+type noProgress struct{}
+
+func (noProgress) Download(base io.Reader) io.Reader { return base }
+func (noProgress) Files(files fs.FS) fs.FS           { return files }
 
 // TooLarge is a [*Refusal] to download more than [Assembly.StoredLimit].
 type TooLarge struct {
@@ -60,6 +76,9 @@ func (t *TooLarge) Unwrap() error { return t.error }
 // Assemble downloads and verifies a state. It skips corrupt or undecryptable objects if others lead to the same state.
 // A [*Refusal] or [*Damage] is a permanent error.
 func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
+	if how.Progress == nil {
+		how.Progress = noProgress{}
+	}
 	avoided := unreadable{}
 	var first error
 	for {
@@ -122,7 +141,7 @@ func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, erro
 	if p.to.Zxid != 0 && j.kept.Zxid != p.to.Zxid {
 		return nil, refuse("the archive has no transaction %s; the last before it is %s", p.to.Zxid, j.kept)
 	}
-	files := datadir.OpenBackup(how.Dir)
+	files := how.Progress.Files(datadir.OpenBackup(how.Dir))
 	cut, err := zkfiles.PlanCut(files, files, j.kept.Zxid)
 	if err != nil {
 		return nil, a.damaged(p.base.key(), err)
@@ -150,7 +169,7 @@ func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m back
 		}
 		tar, err := gzip.NewReader(content)
 		if err == nil {
-			m, err = backupfile.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(how.Dir, name)) })
+			m, err = backupfile.Read(how.Progress.Download(tar), func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(how.Dir, name)) })
 		}
 		return err
 	})

@@ -20,7 +20,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treesize"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -216,7 +215,7 @@ func (o *duOptions) fromBackup(ctx context.Context, s cli.Streams, name string, 
 			return err
 		}
 		warnIncomplete(s.Stderr(), m)
-		files := datadir.OpenBackup(folder.path)
+		files := openUnpacked(s, folder.path)
 		report, err = o.summarize(name, treesize.Files(files, files))
 		return err
 	})

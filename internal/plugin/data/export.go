@@ -16,7 +16,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backup/subtree"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -252,7 +251,7 @@ func unpackUntil(s cli.Streams, archive io.Reader, folder *tempDir, point backup
 		return m, nil, err
 	}
 	warnIncomplete(s.Stderr(), m)
-	files := progressFS{datadir.OpenBackup(folder.path), s}
+	files := openUnpacked(s, folder.path)
 	at, err := point.In(m, files)
 	if err != nil {
 		return m, nil, err

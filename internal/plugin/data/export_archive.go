@@ -69,7 +69,7 @@ func (o *exportOptions) fromArchiver(ctx context.Context, s cli.Streams, c *kube
 		if err != nil {
 			return fmt.Errorf("read the archive through %s: %w", pod.Name, err)
 		}
-		b, err := assemble(ctx, copied, folder, target, identities)
+		b, err := assemble(ctx, s, copied, folder, target, identities)
 		if err != nil {
 			return err
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -62,7 +61,7 @@ func (b *backupSource) load(ctx context.Context, s cli.Streams, folder *tempDir,
 }
 
 func unpackFile(ctx context.Context, s cli.Streams, file archiveFile, folder *tempDir, point backupfile.Point) (*localBackup, error) {
-	b := &localBackup{source: file.name, files: datadir.OpenBackup(folder.path)}
+	b := &localBackup{source: file.name, files: openUnpacked(s, folder.path)}
 	err := interruptible(ctx, func() (err error) {
 		if b.manifest, b.cut, err = unpackUntil(s, file, folder, point); err == nil {
 			b.time = timeOf(b.files, b.manifest, b.cut)

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 )
 
 const (
@@ -92,7 +92,19 @@ func (p *progressReader) Read(buffer []byte) (int, error) {
 	return n, err
 }
 
-// progressFS reports each pass over a large snapshot.
+// assemblyProgress reports the download and the verification of a continuous backup.
+type assemblyProgress struct{ streams cli.Streams }
+
+func (p assemblyProgress) Download(base io.Reader) io.Reader {
+	return newProgressReader(p.streams, "read", base)
+}
+
+func (p assemblyProgress) Files(files fs.FS) fs.FS { return progressFS{files, p.streams} }
+
+// openUnpacked opens the files of a backup in a directory.
+func openUnpacked(s cli.Streams, dir string) fs.FS { return progressFS{datadir.OpenBackup(dir), s} }
+
+// progressFS reports each pass over a large snapshot or transaction log.
 type progressFS struct {
 	fs.FS
 	streams cli.Streams
@@ -101,19 +113,27 @@ type progressFS struct {
 // Open implements [fs.FS].
 func (p progressFS) Open(name string) (fs.File, error) {
 	file, err := p.FS.Open(name)
-	if err != nil || !strings.HasPrefix(name, "snapshot.") {
+	seekable, ok := file.(seekableFile)
+	if err != nil || !ok {
 		return file, err
 	}
 	if info, err := file.Stat(); err == nil && info.Size() > largeFileBytes {
 		reader := newProgressReader(p.streams, name+": read", file)
 		reader.total = info.Size()
-		return progressFile{file, reader}, nil
+		return progressFile{seekable, reader}, nil
 	}
 	return file, nil
 }
 
-type progressFile struct {
+// seekableFile has the methods with which the parser of a log checks a corrupt length.
+type seekableFile interface {
 	fs.File
+	io.Seeker
+	io.ReaderAt
+}
+
+type progressFile struct {
+	seekableFile
 	reader io.Reader
 }
 

@@ -33,15 +33,17 @@ func TestProgressEstimatesFromTheManifest(t *testing.T) {
 	}
 }
 
-func TestProgressOfALargeSnapshot(t *testing.T) {
-	var printed strings.Builder
-	var now time.Time
-	files := progressFS{fstest.MapFS{"snapshot.1": {Data: make([]byte, 20<<20)}}, cli.Streams{Err: &printed, Now: func() time.Time { return now }}}
-	file, err := files.Open("snapshot.1")
-	require.NoError(t, err)
-	now = now.Add(10 * time.Second)
-	require.NoError(t, require.Err(file.Read(make([]byte, 5<<20))), file.Close())
-	if want := "snapshot.1: read 5.0 MiB of 20.0 MiB, about 30s left\n"; printed.String() != want {
-		t.Errorf("got %q, want %q", printed.String(), want)
+func TestProgressOfALargeFile(t *testing.T) {
+	for _, name := range []string{"snapshot.1", "log.1"} {
+		var printed strings.Builder
+		var now time.Time
+		files := progressFS{fstest.MapFS{name: {Data: make([]byte, 20<<20)}}, cli.Streams{Err: &printed, Now: func() time.Time { return now }}}
+		file, err := files.Open(name)
+		require.NoError(t, err)
+		now = now.Add(10 * time.Second)
+		require.NoError(t, require.Err(file.Read(make([]byte, 5<<20))), file.Close())
+		if want := name + ": read 5.0 MiB of 20.0 MiB, about 30s left\n"; printed.String() != want {
+			t.Errorf("got %q, want %q", printed.String(), want)
+		}
 	}
 }

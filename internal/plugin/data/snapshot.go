@@ -11,7 +11,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/shellword"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -37,14 +36,14 @@ func (f snapshotStream) export(ctx context.Context, s cli.Streams, root string) 
 			return nil, err
 		}
 		// Verifying while copying stops early in a large file that is corrupt.
-		_, err = zkfiles.ReadSnapshot(io.TeeReader(f, copied), file.String(), zkfiles.Visitor{})
+		_, err = zkfiles.ReadSnapshot(io.TeeReader(newProgressReader(s, "read", f), copied), file.String(), zkfiles.Visitor{})
 		if problem, ok := errors.AsType[*zkfiles.Error](err); ok {
 			err = fmt.Errorf("%s is a corrupt snapshot: offset %d: %s: use another snapshot", f.name, problem.Offset, problem.Detail)
 		}
 		if err := errors.Join(err, copied.Close()); err != nil {
 			return nil, err
 		}
-		return zkfiles.PlanSnapshot(datadir.OpenBackup(folder.path), file)
+		return zkfiles.PlanSnapshot(openUnpacked(s, folder.path), file)
 	})
 	if err != nil {
 		return export, err

@@ -19,7 +19,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/store"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 )
 
 // storeOptions select an archive that the plugin reads directly, without a cluster.
@@ -116,16 +115,16 @@ func withFlagAdvice(err error) error {
 }
 
 // assemble downloads and verifies a state.
-func assemble(ctx context.Context, from archive.Archive, folder *tempDir, target archive.Target, identities []age.Identity) (*localBackup, error) {
+func assemble(ctx context.Context, s cli.Streams, from archive.Archive, folder *tempDir, target archive.Target, identities []age.Identity) (*localBackup, error) {
 	dir := filepath.Join(folder.path, "state")
-	state, err := from.Assemble(ctx, archive.Assembly{Target: target, Dir: dir, Identities: identities, Log: slog.New(slog.DiscardHandler)})
+	state, err := from.Assemble(ctx, archive.Assembly{Target: target, Dir: dir, Identities: identities, Log: slog.New(slog.DiscardHandler), Progress: assemblyProgress{s}})
 	if err != nil {
 		return nil, withFlagAdvice(err)
 	}
 	state.Manifest.Time = state.Time
 	return &localBackup{
 		manifest: state.Manifest, cut: state.Cut, source: from.Folder + ", base backup " + state.Base.Name, time: state.Time,
-		files: datadir.OpenBackup(dir), endsAtCut: true,
+		files: openUnpacked(s, dir), endsAtCut: true,
 	}, nil
 }
 
@@ -136,7 +135,7 @@ func (b *backupSource) fetch(ctx context.Context, s cli.Streams, from archive.Ar
 		return nil, err
 	}
 	fmt.Fprintf(s.Err, "Downloading %s\n", cli.Printable(from.Folder))
-	backup, err := assemble(ctx, from, folder, target, identities)
+	backup, err := assemble(ctx, s, from, folder, target, identities)
 	if err != nil {
 		return nil, err
 	}
