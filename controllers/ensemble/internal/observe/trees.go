@@ -50,6 +50,9 @@ type treeCheck struct {
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
 	failed, slow  bool              // the latest comparison has had no verdict, or exceeded overrideGrace
 
+	interruptions     int // canceled runs since the last result
+	firstInterruption time.Time
+
 	daily dailyCheck
 	// The status has copies of these, from which a restarted operator continues.
 	unconfirmed          []v1alpha1.DifferenceReport
@@ -116,6 +119,7 @@ func (c *treeCheck) update(now treeScope) {
 	if run := c.running; run != nil && !run.covers(now) {
 		run.cancel()
 		c.keepPartialEvidence(run)
+		c.noteInterruption(run)
 		c.running, c.errors = nil, 0
 	} else if run != nil {
 		c.collect()
@@ -136,8 +140,19 @@ func (c *treeCheck) update(now treeScope) {
 	}
 }
 
+// noteInterruption counts a comparison as failed if restarts or elections keep it from finishing.
+func (c *treeCheck) noteInterruption(run *treeRun) {
+	if c.interruptions++; c.interruptions == 1 {
+		c.firstInterruption = run.clock.Now()
+	}
+	if c.interruptions >= treeAttempts && run.clock.Since(c.firstInterruption) > treeSilence {
+		c.failed = true
+	}
+}
+
 func (c *treeCheck) collect() {
 	if !c.running.finished() {
+		c.keepPartialEvidence(c.running)
 		c.slow = c.slow || c.running.clock.Since(c.running.requested) > overrideGrace
 		return
 	}
@@ -147,7 +162,7 @@ func (c *treeCheck) collect() {
 		c.keepPartialEvidence(c.running)
 	}
 	if c.errors == 0 || c.errors >= treeAttempts || errors.Is(c.running.err, errNoProgress) {
-		c.last = c.running
+		c.last, c.interruptions = c.running, 0
 		c.failed, c.slow = !c.last.equal() && !c.last.differs(), c.last.ended.Sub(c.last.requested) > overrideGrace
 	}
 	c.running = nil

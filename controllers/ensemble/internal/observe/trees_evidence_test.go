@@ -41,6 +41,7 @@ func TestTrees_AnUnfinishedComparisonKeepsItsDifference(t *testing.T) {
 		then snapshotChange
 	}{
 		"failed":   {failing, protected()},
+		"running":  {endless, protected()},
 		"canceled": {endless, startedAfterElection(1, time.Hour)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -48,10 +49,7 @@ func TestTrees_AnUnfinishedComparisonKeepsItsDifference(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ob, all := comparingWith(nil), protected(0, 1, 2)
 				defer ob.Forget("")
-				ob.Trees.Compare = func(ctx context.Context, _ *zkclient.Client, _ []treecompare.Member, o treecompare.Options) (*treecompare.Result, error) {
-					o.Progress(treecompare.Progress{Differs: true})
-					return c.end(ctx)
-				}
+				ob.Trees.Compare = seeingADifference(c.end)
 				verdict(t, ob, all, mismatching(2))
 				expectVerdict(t, ob, "uncompared suspect", all, c.then) // although the report is withdrawn
 			})
@@ -90,4 +88,61 @@ func TestTrees_AnOverrideRefutesNoReport(t *testing.T) {
 		expectVerdict(t, ob, "known", all, restarted)
 		expectEvidence(t, ob, true)
 	})
+}
+
+// seeingADifference returns a comparison that reports a difference before it goes on.
+func seeingADifference(then func(context.Context) (*treecompare.Result, error)) compareFunc {
+	return func(ctx context.Context, _ *zkclient.Client, _ []treecompare.Member, o treecompare.Options) (*treecompare.Result, error) {
+		o.Progress(treecompare.Progress{Differs: true})
+		return then(ctx)
+	}
+}
+
+func TestTrees_ADifferenceReplacesAnEarlierEqualResult(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ob := comparingWith(func(context.Context) (*treecompare.Result, error) { return treeResult("012", "012", ""), nil })
+		defer ob.Forget("")
+		verdict(t, ob)
+		ob.Trees.Compare = seeingADifference(endless)
+		<-time.After(2 * treeValidity)
+		expectVerdict(t, ob, "uncompared")
+		expectVerdict(t, ob, "uncompared suspect")
+		expectEvidence(t, ob, true)
+	})
+}
+
+func TestTrees_ADifferenceReopensAnOverriddenDispute(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ob, all := comparingWith(failing), protected(0, 1, 2)
+		defer ob.Forget("")
+		stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
+		for range treeAttempts + 1 {
+			verdict(t, ob, all, stored, accepting("zk-0"))
+		}
+		ob.Trees.Compare = seeingADifference(failing)
+		<-time.After(2 * treeRepeat)
+		expectVerdict(t, ob, "known", all)
+		expectVerdict(t, ob, "incomparable suspect", all)
+	})
+}
+
+func TestTrees_AnOverrideEndsTheWaitIfRestartsInterruptEveryComparison(t *testing.T) {
+	t.Parallel()
+	// Members that return one after another from an election interrupt comparisons too.
+	for interval, want := range map[time.Duration]string{time.Second: "uncompared suspect", treeSilence / 2: "known"} {
+		synctest.Test(t, func(t *testing.T) {
+			ob, got := comparingWith(endless), ""
+			defer ob.Forget("")
+			stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
+			for i := range treeAttempts + 2 {
+				got = verdict(t, ob, protected(0, 1, 2), stored, accepting("zk-0"), startedAfterElection(1, time.Duration(i)*time.Hour))
+				<-time.After(interval)
+			}
+			if got != want {
+				t.Errorf("a restart every %s: got %q, want %q", interval, got, want)
+			}
+		})
+	}
 }

@@ -55,28 +55,41 @@ func (c *treeCheck) reportsWithdrawn(snap *state.Snapshot) bool {
 
 // refutesReports reports whether the last comparison found equal trees, and included each reporter that is still a member.
 func (c *treeCheck) refutesReports(snap *state.Snapshot) bool {
-	return c.last != nil && c.last.equal() && !snap.AnyMember(func(m *state.Member) bool {
-		name := state.PodName(snap.Ensemble, m.Group, m.Ordinal)
-		return snap.Facts.Wanted(&m.Member) && c.hasReported(name) && c.last.processes[name] == ""
-	})
+	return c.last != nil && c.last.equal() && !slices.ContainsFunc(c.last.uncompared(snap), c.hasReported)
 }
 
 func (c *treeCheck) hasReported(pod string) bool {
 	return slices.ContainsFunc(c.unconfirmed, func(r v1alpha1.DifferenceReport) bool { return r.Pod == pod })
 }
 
-// keepPartialEvidence confirms the dispute if a comparison saw a difference before it failed or was canceled.
+// keepPartialEvidence confirms the dispute if a comparison without a result has seen a difference.
 func (c *treeCheck) keepPartialEvidence(run *treeRun) {
-	if run.sawDifference.Load() && c.confirmed.IsZero() {
-		c.disputed, c.confirmed = true, run.clock.Now().Truncate(time.Second)
+	if !run.sawDifference.Load() {
+		return
+	}
+	c.disputed = true
+	if c.confirmed.IsZero() {
+		c.confirmed = run.clock.Now().Truncate(time.Second)
+	}
+	if c.last != nil && c.last.equal() {
+		c.last = nil
 	}
 }
 
 // comparedAll reports whether the last comparison covered the whole tree of every member that stays.
 func (c *treeCheck) comparedAll(snap *state.Snapshot) bool {
-	return c.last != nil && c.last.failure() == "" && !snap.AnyMember(func(m *state.Member) bool {
-		return snap.Facts.Wanted(&m.Member) && c.last.processes[state.PodName(snap.Ensemble, m.Group, m.Ordinal)] == ""
-	})
+	return c.last != nil && c.last.failure() == "" && len(c.last.uncompared(snap)) == 0
+}
+
+// uncompared names the members that stay, and are outside the scope.
+func (s treeScope) uncompared(snap *state.Snapshot) (pods []string) {
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if pod := state.PodName(snap.Ensemble, m.Group, m.Ordinal); snap.Facts.Wanted(&m.Member) && s.processes[pod] == "" {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
 }
 
 // trackConfirmation records when a comparison has confirmed the dispute, until another one clears it.
