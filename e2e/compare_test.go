@@ -71,14 +71,18 @@ var _ = Describe("Servers without checksums", Serial, func() {
 
 			// Each of these steps compares the six servers once. The earlier plugin gets ten times as long.
 			began := time.Now()
-			got(m.migrate(ctx, "--step orphan-source"))
+			got(m.migrate(ctx, "--step orphan-source --skip-network-check"))
 			took := time.Since(began)
+			logf("this plugin took %s", took)
 			m.expectComparedInCluster(ctx)
 			began = time.Now()
 			output, err := m.shell(ctx, fmt.Sprintf("timeout %.0f ./earlier migrate zk --from statefulset/old -n %s --step cutover", 10*took.Seconds(), m.Namespace))
 			lines := strings.Split(strings.TrimSpace(output), "\n")
 			AddReportEntry("comparison", fmt.Sprintf("this plugin: %s; %s: %s, finished: %t, last line: %s",
 				took, baseline, time.Since(began), err == nil, lines[len(lines)-1]), ReportEntryVisibilityAlways)
+			if err != nil {
+				Expect(err).To(MatchError(ContainSubstring("exit status 124")), "only the timeout may end the earlier plugin")
+			}
 		}, NodeTimeout(time.Hour))
 	}
 })
