@@ -191,3 +191,23 @@ func TestRecover_RejectsVolumesOfFormerMembersOnly(t *testing.T) {
 	r.d.must(r.d.Patch(t.Context(), pv, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`))))
 	r.expect("", "--yes", exitFailed, "reclaim policy is not Retain", "data-zk-1 b")
 }
+
+func TestRecover_KeepsThePVCOfAnotherZooKeeper(t *testing.T) {
+	for name, c := range map[string]struct{ app, volume, want string }{
+		"recognized":   {"zookeeper", "a", "another ZooKeeper installation, so keep it"},
+		"unrecognized": {"zk", "a", "Keep the PVCs"},
+		"not selected": {"zk", "b", "Otherwise keep the PVC"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRetainedVolumes(t)
+			pv := r.release("a", "data-zk-0", 0)
+			r.d.must(r.d.Create(t.Context(), &corev1.PersistentVolumeClaim{
+				ObjectMeta: metav1.ObjectMeta{Namespace: r.d.Namespace, Name: "data-zk-0", Labels: map[string]string{"app": c.app}},
+				Spec: corev1.PersistentVolumeClaimSpec{
+					VolumeName: c.volume, AccessModes: pv.Spec.AccessModes, Resources: corev1.VolumeResourceRequirements{Requests: pv.Spec.Capacity},
+				},
+			}))
+			r.expect("", "--yes", exitFailed, c.want, "data-zk-0 "+c.volume)
+		})
+	}
+}

@@ -149,5 +149,6 @@ func restartAdvice(snap *state.Snapshot) string {
 		return ""
 	}
 	return fmt.Sprintf(" If the server in %s exits because it is not in the peer list, delete that Pod. If its configuration is on its PVC, "+
-		"as with Pravega's operator, check that the other servers serve, and delete the PVC with the Pod.", snap.Source.Pods[i].Name)
+		"as with Pravega's operator, keep the PVC, and first mount it in a temporary Pod on the same node. There, overwrite the file "+
+		"that dynamicConfigFile in zoo.cfg names with the server list of a source server that serves.", snap.Source.Pods[i].Name)
 }

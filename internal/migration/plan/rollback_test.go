@@ -18,7 +18,7 @@ func TestLiveRollback_ReturnsClientsToAMajority(t *testing.T) {
 	f.Source.Set, f.Source.Pods[0].Status.Conditions = bitnami(3).Source.Set, nil
 	expectOne(t, "two servers ready", []string{verbs(progress(f))}, "return-clients")
 	f.Services[0].Spec.Selector = sourceLabels
-	expectOne(t, "afterwards", []string{progress(f).Status}, "delete the PVC")
+	expectOne(t, "afterwards", []string{progress(f).Status}, "keep the PVC")
 	f.Source.Pods[1].Status.Conditions = nil
 	if r := progress(apply(f, clientsMoved)); !r.Waiting || strings.Contains(r.Status, "PVC") {
 		t.Errorf("with one server: %+v", r)

@@ -2,10 +2,13 @@ package facts
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -93,4 +96,13 @@ func Expandable(ctx context.Context, live client.Reader, c *corev1.PersistentVol
 		classes[name] = plan.VolumesFixed
 	}
 	return classes[name], nil
+}
+
+// IsOfOtherZooKeeper reports whether a label names ZooKeeper, as charts and operators set one, and none is this operator's.
+// A PVC without such a label can still have another installation's data.
+func IsOfOtherZooKeeper(pvc *corev1.PersistentVolumeClaim) bool {
+	ours := pvc.Labels[v1alpha1.LabelEnsemble] != "" || labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(pvc.Labels))
+	return !ours && slices.ContainsFunc([]string{"app", "component", "app.kubernetes.io/name", "app.kubernetes.io/component"}, func(key string) bool {
+		return strings.Contains(strings.ToLower(pvc.Labels[key]), "zookeeper")
+	})
 }

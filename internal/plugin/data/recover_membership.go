@@ -47,7 +47,7 @@ type diskState struct {
 
 // readMembership returns the state with the newest server list of the newest data generation.
 func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) (newest diskState, _ error) {
-	const omit = "That member may have the newest data. To continue without it, delete its PVCs and omit its volumes from --volumes"
+	const omit = "That member may have the newest data. To continue without it, see " + volumesGuide
 	pairingIDs := map[workload.ClaimName]string{}
 	for _, v := range volumes {
 		output, err := o.readVolume(ctx, s, c, v.claimName())
@@ -77,9 +77,9 @@ func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *ku
 	return newest, nil
 }
 
-// restoreInstead is the advice for unusable volumes. Without the PVCs, an existing ensemble would start empty.
+// restoreInstead is the advice for unusable volumes. They may have the data of another ZooKeeper.
 func restoreInstead(target cli.Target, name string) string {
-	return "To use a backup instead, delete the ensemble if it exists, then the PVCs, and run " + target.ZK("restore", name)
+	return "Keep the PVCs. To use a backup instead, restore it under another name: " + target.ZK("restore", name+"-restored")
 }
 
 // parseDisk reads the output of readScript.

@@ -16,9 +16,12 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
+
+const volumesGuide = "https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/disaster-recovery.md#the-namespace-was-deleted"
 
 // releaseWindow is how far apart the volumes of one deleted namespace may be released.
 const releaseWindow = 10 * time.Minute
@@ -136,11 +139,14 @@ func findClaims(ctx context.Context, c *kube.Cluster, name string, volumes []*re
 		case !matches || claim.Observer:
 		case cmp.Or(pvc.Labels[v1alpha1.LabelEnsemble], name) != name:
 			return fmt.Errorf("the PVC %s belongs to the ensemble %s. Check the name", pvc.Name, pvc.Labels[v1alpha1.LabelEnsemble])
+		case facts.IsOfOtherZooKeeper(pvc):
+			return fmt.Errorf("the PVC %s has the data of another ZooKeeper installation, so keep it. "+
+				"Start that installation, and use kubectl zk migrate with another name for the ensemble", pvc.Name)
 		case pvc.DeletionTimestamp != nil:
 			return fmt.Errorf("the PVC %s is being deleted. Run the command again when it is gone", pvc.Name)
 		case at < 0:
-			return fmt.Errorf("the PVC %s exists, and its volume %q is not selected. Add the volume to --volumes, "+
-				"or make sure that its reclaim policy is Retain and delete the PVC", pvc.Name, pvc.Spec.VolumeName)
+			return fmt.Errorf("the PVC %s exists, and its volume %q is not selected. If it has this ensemble's data, add the volume to --volumes. "+
+				"Otherwise keep the PVC, and see %s", pvc.Name, pvc.Spec.VolumeName, volumesGuide)
 		default:
 			volumes[at].pvc = pvc
 		}

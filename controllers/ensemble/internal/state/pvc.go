@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 )
 
 // PVC is a PersistentVolumeClaim with the member and volume that it belongs to.
@@ -53,7 +54,7 @@ func (pvcs PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning stri
 
 // ForeignError explains why a PVC does not belong to the ensemble and how to fix that.
 func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble, isNew bool) error {
-	if c.isOfOtherZooKeeper() {
+	if facts.IsOfOtherZooKeeper(c.PersistentVolumeClaim) {
 		return fmt.Errorf("PVC %s exists and does not belong to this ensemble: it has the data of another ZooKeeper installation, so keep it. "+
 			"If this ensemble has replaced that installation, revert the change, and use kubectl zk migrate with another name for the ensemble", c.Name)
 	}
@@ -66,14 +67,6 @@ func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble, isNew bool) error {
 	}
 	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: give the ensemble another name; "+
 		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), fix)
-}
-
-// isOfOtherZooKeeper reports whether a label names ZooKeeper, as charts and operators set one, and none is this operator's.
-func (c *PVC) isOfOtherZooKeeper() bool {
-	ours := c.Labels[v1alpha1.LabelEnsemble] != "" || labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels))
-	return !ours && slices.ContainsFunc([]string{"app", "component", "app.kubernetes.io/name", "app.kubernetes.io/component"}, func(key string) bool {
-		return strings.Contains(strings.ToLower(c.Labels[key]), "zookeeper")
-	})
 }
 
 // otherOwners formats the owners of a PVC other than the ensemble, or returns "" if there are none.
