@@ -93,6 +93,34 @@ func TestAnEditSetsTheRequestWithTheLimit(t *testing.T) {
 	equal(f, "the memory", memory.Requests.Memory().String()+" "+memory.Limits.Memory().String(), "156Mi 1536Mi")
 }
 
+func TestMoreMemoryAppliesAsAtCreation(t *testing.T) {
+	t.Parallel()
+	for _, spec := range []string{"{pod: {resources: {requests: {memory: 2Gi}}}}", "{pod: {env: [{name: SERVER_JVMFLAGS, value: -Xmx2g}]}}"} {
+		f := newFixture(t)
+		f.createResource("new", spec)
+		f.expectServed()
+		want := f.ensemble(ensembleName(f.resource)).Spec
+		f.createResource("old", "{}")
+		f.expectServed()
+		f.edit(f.resource, "spec: "+spec)
+		f.expect(conditionFieldsApplied, "True AsSpecified")
+		equal(f, "the resources", f.ensemble(created).Spec.Pod.Resources, want.Pod.Resources)
+		equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, want.JVM.HeapMiB)
+	}
+}
+
+func TestARequestCanExceedTheLimitOfAMigration(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{}")
+	f.createMigrated()
+	f.expectServed()
+	f.edit(f.resource, "spec: {pod: {resources: {requests: {memory: 2Gi}}}}")
+	f.expectServed()
+	memory := f.ensemble("zk").Spec.Pod.Resources
+	equal(f, "the memory", memory.Requests.Memory().String()+" "+memory.Limits.Memory().String(), "2Gi 0")
+}
+
 func TestAnEditThatInvalidatesTheEnsembleOnlyScalesIt(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -70,6 +70,7 @@ func (t *translation) merge(spec *v1alpha1.ZooKeeperEnsembleSpec, last applied) 
 	err = errors.Join(converter.FromUnstructured(applyChanges(live, last.Spec, t.applied.Spec), &merged),
 		converter.FromUnstructured(last.Spec, &before), converter.FromUnstructured(t.applied.Spec, &after))
 	applyRequests(&merged.Pod.Resources, &before.Pod.Resources, &after.Pod.Resources)
+	applyLimit(&merged.Pod.Resources, &before.Pod.Resources, &after.Pod.Resources)
 	if t.applied.DefaultHeapMiB = last.DefaultHeapMiB; editsMemory(&before, &after) {
 		if after.JVM.HeapMiB == 0 && merged.JVM.HeapMiB == last.DefaultHeapMiB {
 			merged.JVM.HeapMiB = 0

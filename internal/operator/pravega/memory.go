@@ -46,6 +46,14 @@ func applyRequests(live, before, after *corev1.ResourceRequirements) {
 	}
 }
 
+// applyLimit sets or removes the memory limit, as the resource has it, if an edit requests more than the ensemble's limit.
+// A migration or [sizeHeap] may have chosen that one.
+func applyLimit(live, before, after *corev1.ResourceRequirements) {
+	if request := after.Requests.Memory(); !request.Equal(*before.Requests.Memory()) && !live.Limits.Memory().IsZero() && request.Cmp(*live.Limits.Memory()) > 0 {
+		live.Limits = withQuantity(live.Limits, after.Limits, corev1.ResourceMemory)
+	}
+}
+
 // editsMemory reports whether two translations differ in the memory or the heap.
 func editsMemory(before, after *v1alpha1.ZooKeeperEnsembleSpec) bool {
 	a, b := &before.Pod.Resources, &after.Pod.Resources
