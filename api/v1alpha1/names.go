@@ -37,7 +37,7 @@ const AnnotationApprove = "zkensemble.dev/approve"
 // voters do not resolve one another, as when the update corrects their DNS settings.
 const AnnotationSkipDNSCheck = "zkensemble.dev/skip-dns-check"
 
-// AnnotationSkipPodCheck set to "true" on an ensemble lets a rolling update continue although a dry run of the next
+// AnnotationSkipPodCheck set to "true" on an ensemble lets a planned restart continue although a dry run of the next
 // Pod is refused, as when a policy admits Pods only from the StatefulSet controller.
 const AnnotationSkipPodCheck = "zkensemble.dev/skip-pod-check"
 

@@ -116,7 +116,7 @@ const (
 	ReasonVersionDiffers = "VersionDiffers"
 	// ReasonReplayProtectionLost: A member with the newest revision runs without replay protection, which other members have, so no other member gets that revision.
 	ReasonReplayProtectionLost = "ReplayProtectionLost"
-	// ReasonPodRefused: A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so the rolling update restarts no further member.
+	// ReasonPodRefused: A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so a rolling update, a replacement or another planned restart waits.
 	ReasonPodRefused = "PodRefused"
 	// ReasonUpdatePaused: spec.update.paused delays a rolling update. Repairs and scaling use the current template, unless it crashes at every start and the quorum is lost.
 	ReasonUpdatePaused = "UpdatePaused"

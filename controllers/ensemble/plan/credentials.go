@@ -18,6 +18,9 @@ func credentialsStale(o *Observation) (Decision, bool) {
 		o.highest(func(m *Member) bool { return due(m) && m.Unusable }),
 		o.highest(func(m *Member) bool { return due(m) && !leads(m) }),
 		next)
+	if o.restartRefused(next) {
+		return Decision{}, false
+	}
 	// The member keeps its revision, so it needs no approval. An unready Pod would never settle.
 	restart := *o
 	delayed := o.count(func(m *Member) bool { return o.Voter(m) && m.Progress.Delayed }) > 0

@@ -92,6 +92,7 @@ var rules = []rule{
 	{"data unsaved", dataUnsaved, "Waits until every voter has replaced its [deleted files](../operations/storage.md#deleted-files). Steps that could lose the data wait too."},
 	{"template withheld", templateWithheld, "Waits while `update.paused` is set."},
 	{"recreate serving Pod", recreateServingPod, "Restarts a member once, for an offline resize or outdated access settings."},
+	{"new Pod refused", newPodRefused, "Waits while the API server [would refuse the Pod](../operations/upgrades.md#checks-before-a-restart) of a member that is to be replaced."},
 	{"super user unknown", superuserUnknown, "Waits while the leader would reject the superuser."},
 	{"others under repair", othersUnderRepair, "Waits for the repair of a non-voter."},
 	{"others missing", othersMissing, "Waits for non-voters."},

@@ -207,7 +207,9 @@ type Update struct {
 	SecretInvalid bool
 	// PodRefused says that the API server would refuse a Pod of the newest revision.
 	PodRefused bool
-	// RefusalLasts says that it keeps refusing that Pod, or the Pod of a member that has none.
+	// RestartRefused has the serving members of each group that need a new Pod outside a rolling update, which it would refuse.
+	RestartRefused [2]Set
+	// RefusalLasts says that it keeps refusing such a Pod, or the Pod of a member that has none.
 	RefusalLasts bool
 	// BudgetExhausted says of a group that a budget over it allows no disruption.
 	BudgetExhausted [2]bool

@@ -57,10 +57,25 @@ func (o *Observation) recreateServing(problems ...PodProblem) (Decision, bool) {
 	if next == nil || o.Update.Paused || o.CertificateInvalid || o.Update.SecretInvalid || o.FromBackup || o.dataAtRisk(o.Voters()) {
 		return Decision{}, false
 	}
+	if o.restartRefused(next) {
+		return o.unlessRefused(PodRefused), true
+	}
 	if wait, ok := o.holdsBack(next); ok {
 		return wait, true
 	}
 	return o.restartForProblem(RestartingMember, next), true
+}
+
+func (o *Observation) restartRefused(m *Member) bool {
+	return o.Update.RestartRefused[m.Group].Has(m.Ordinal)
+}
+
+// newPodRefused reports the evictions that earlier rules have passed over, because scaling or an update may end the refusal.
+func newPodRefused(o *Observation) (Decision, bool) {
+	if o.Update.RestartRefused == [2]Set{} {
+		return Decision{}, false
+	}
+	return o.unlessRefused(PodRefused), true
 }
 
 // restartForProblem evicts a member after a write check through the other voters.

@@ -10,7 +10,9 @@ func recreating() []*Observation {
 	failing.o.Members[2].Health, failing.o.Members[2].Problem = Down, CrashLoop
 	serving.o.Members[2].Problem = StaleAccess
 	joining.o.Members[2].Problem, joining.o.Record.Voters = JoinerVolumeDeleted, UpTo(1)
-	return []*Observation{failing.observation(), serving.observation(), joining.observation()}
+	refused := settled(3, 0)
+	refused.o.Update.RestartRefused[Voters] = SetOf(2)
+	return []*Observation{failing.observation(), serving.observation(), joining.observation(), refused.observation()}
 }
 
 func TestRecreation_Steps(t *testing.T) {
@@ -50,6 +52,24 @@ func TestRecreation_Steps(t *testing.T) {
 		o.Members[2].Problem = c.problem
 		if d := Next(o); (d.Problem == c.problem && d.Ordinal == 2) != c.recreated {
 			t.Errorf("%+v: got %s", c, formatDecision(d))
+		}
+	}
+}
+
+func TestRecreation_EvictsNoMemberWhosePodIsRefused(t *testing.T) {
+	t.Parallel()
+	for name, cause := range map[string]func(*Observation){
+		"resize":      func(o *Observation) { o.Members[2].Problem = ResizePending },
+		"credentials": func(o *Observation) { o.Members[2].Problem, o.Members[2].StaleCredentials = StaleAccess, true },
+		"replacement": func(o *Observation) { o.Replacement = Replacement{Phase: ReplacementRequested, Ordinal: 2} },
+	} {
+		for facts, want := range map[string]Reason{"": PodRefused, "desired 5": ScalingUp} {
+			o := withFacts(t, facts)
+			cause(o)
+			o.Update.RestartRefused[Voters] = SetOf(2)
+			if d := Next(o); d.Reason != want {
+				t.Errorf("%s with %q: got %s", name, facts, formatDecision(d))
+			}
 		}
 	}
 }

@@ -25,7 +25,7 @@ type Replacement struct {
 type ReplacementDelay uint8
 
 const (
-	// NotDelayed means that only the write check, DNS or the disruption budget can delay the step.
+	// NotDelayed means that only the write check, the Pod check, DNS or the disruption budget can delay the step.
 	NotDelayed ReplacementDelay = iota
 	// NotAMember means that the member is being removed, or has no place in its StatefulSet.
 	NotAMember
@@ -51,7 +51,7 @@ const (
 // The Pod goes first, so that nothing irreversible precedes the eviction. If a new Pod mounts the
 // old PVCs before they are deleted, the same step removes it, under the same conditions.
 func memberReplaced(o *Observation) (Decision, bool) {
-	if o.Replacement.Phase == NoReplacement || o.WhyReplacementWaits() != NotDelayed {
+	if o.Replacement.Phase == NoReplacement || o.WhyReplacementWaits() != NotDelayed || o.restartRefused(o.replaced()) {
 		return Decision{}, false
 	}
 	m := o.replaced()

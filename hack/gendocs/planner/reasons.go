@@ -147,7 +147,7 @@ var plannerSections = []section{
 			advice+"make `spec.version` and `spec.image` match."),
 		row("ReplayProtectionLost", "A member with the newest revision runs without [replay protection](../design/replay.md), which other members have, so no other member gets that revision.",
 			advice+"revert the spec, or see the [other options](upgrades.md#an-update-that-loses-replay-protection)."),
-		row("PodRefused", "A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so the rolling update restarts no further member.",
+		row("PodRefused", "A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so a rolling update, a replacement or another planned restart waits.",
 			advice+"raise the quota, satisfy the policy that the status names, or revert the spec. "+
 				"If a policy refuses only the operator's dry run, set the annotation `zkensemble.dev/skip-pod-check=true`."),
 		row("UpdatePaused", "`spec.update.paused` delays a rolling update. Repairs and scaling use the current template, unless it crashes at every start and the quorum is lost.",

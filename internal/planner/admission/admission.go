@@ -1,4 +1,4 @@
-// Package admission predicts whether the API server would accept the Pods of a rolling update.
+// Package admission predicts whether the API server would accept the members' new Pods.
 // A check that is not permitted or gets no answer predicts no refusal.
 package admission
 
@@ -37,20 +37,37 @@ func Replace(old *corev1.Pod, desired *appsv1ac.StatefulSetApplyConfiguration, l
 	if err != nil {
 		return Replacement{}, err
 	}
-	pod := &corev1.Pod{ObjectMeta: template.Template.ObjectMeta, Spec: template.Template.Spec}
-	pod.Namespace, pod.Name, pod.Spec.Hostname, pod.Spec.Subdomain = old.Namespace, old.Name, old.Name, live.Spec.ServiceName
-	ordinal, _ := workload.Ordinal(old.Name, live.Name)
+	return Replacement{old, podOf(&template.Template, live, old.Name)}, nil
+}
+
+// Recreate returns the replacement of a Pod by the template that its StatefulSet already has.
+func Recreate(old *corev1.Pod, live *appsv1.StatefulSet) Replacement {
+	template := live.Spec.Template.DeepCopy()
+	for i := range live.Spec.VolumeClaimTemplates {
+		name := live.Spec.VolumeClaimTemplates[i].Name
+		template.Spec.Volumes = append(template.Spec.Volumes, corev1.Volume{
+			Name: name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}},
+		})
+	}
+	return Replacement{old, podOf(template, live, old.Name)}
+}
+
+// podOf builds a Pod as the StatefulSet controller does. The template has a volume for each PVC template, and is modified.
+func podOf(template *corev1.PodTemplateSpec, live *appsv1.StatefulSet, name string) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+	pod.Namespace, pod.Name, pod.Spec.Hostname, pod.Spec.Subdomain = live.Namespace, name, name, live.Spec.ServiceName
+	ordinal, _ := workload.Ordinal(name, live.Name)
 	pod.Labels = labels.Merge(pod.Labels, labels.Set{
-		appsv1.StatefulSetPodNameLabel: old.Name, appsv1.PodIndexLabel: strconv.Itoa(int(ordinal)), appsv1.StatefulSetRevisionLabel: live.Status.UpdateRevision,
+		appsv1.StatefulSetPodNameLabel: name, appsv1.PodIndexLabel: strconv.Itoa(int(ordinal)), appsv1.StatefulSetRevisionLabel: live.Status.UpdateRevision,
 	})
 	// blockOwnerDeletion would need a further permission.
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: live.Name, UID: live.UID, Controller: new(true)}}
 	for _, volume := range pod.Spec.Volumes {
 		if volume.PersistentVolumeClaim != nil {
-			volume.PersistentVolumeClaim.ClaimName += "-" + old.Name
+			volume.PersistentVolumeClaim.ClaimName += "-" + name
 		}
 	}
-	return Replacement{old, pod}, nil
+	return pod
 }
 
 // Check returns why the API server would refuse the first new Pod, or why a ResourceQuota has no room for all.

@@ -105,6 +105,42 @@ func TestThePodCheckCanBeSkipped(t *testing.T) {
 	h.AwaitSettled(e)
 }
 
+func TestAReplacementWaitsWhileItsPodWouldBeRefused(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before, quota := h.Pods(), h.quota()
+	quota.Status.Used[corev1.ResourcePods] = resource.MustParse("3")
+	h.Must(h.Status().Update(h.Context(), quota))
+	request := h.requestReplacement(e, "zk-1")
+	h.awaitPodRefused(e)
+	h.expectSamePods(before)
+	h.expectPVCsKept()
+	if !warnsOf(e, "would refuse its new Pod") {
+		t.Errorf("the warnings are %q", e.Status.Warnings)
+	}
+	h.deleteObject(quota.Name, quota)
+	h.awaitReplaced(e, request)
+}
+
+func TestARecreationWaitsWhileItsPodWouldBeRefused(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before := h.Pods()
+	h.Operators[0].Faults.Rejects = func(r simulator.Request) bool { return r.Verb == "create" && r.Kind == "Pod" }
+	agent := *h.Servers.Agent(3)
+	agent.PlaintextOpen = true
+	h.Servers.SetAgent(3, &agent)
+	h.awaitPodRefused(e)
+	h.expectSamePods(before)
+	h.Invariants.Recreates = before["zk-2"].UID
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
+		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationSkipPodCheck, "true")
+	})
+	h.Eventually("the Pod is recreated", func() bool { return h.replaced(before["zk-2"]) })
+}
+
 func TestAPodThatStaysRefusedStalls(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)

@@ -95,3 +95,43 @@ func pendingReplacements(snap *state.Snapshot, d plan.Decision) (replacements []
 	}
 	return replacements
 }
+
+// checkRestarts tries the new Pods of the serving members that are to be evicted outside a rolling update. It reports whether
+// one is refused. The result is not cached, so a check without an answer blocks nothing.
+func (ob *Observer) checkRestarts(ctx context.Context, snap *state.Snapshot, d plan.Decision) bool {
+	evicts := slices.Contains([]plan.Reason{plan.ReplacingMember, plan.RestartingMember, plan.LoadingCredentials}, d.Reason)
+	if !evicts || snap.Admission.RestartsChecked || admission.IsSkipped(snap.Ensemble) {
+		return false
+	}
+	snap.Admission.RestartsChecked = true
+	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
+	defer cancel()
+	u := &snap.Facts.Update
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		set := snap.StatefulSets()[m.Group].Live
+		if set == nil || !awaitsEviction(snap, m) {
+			continue
+		}
+		if _, refusal := admission.Check(ctx, ob.Client.Client, ob.Live, []admission.Replacement{admission.Recreate(m.LivePod, set)}); refusal != nil {
+			snap.Admission.RestartRefusal, u.RestartRefused[m.Group] = refusal, u.RestartRefused[m.Group].With(m.Ordinal)
+		}
+	}
+	if snap.Admission.RestartRefusal == nil {
+		return false
+	}
+	if since, known := ob.refusedSince.Get(snap.Ensemble.UID); !known {
+		ob.refusedSince.Set(snap.Ensemble.UID, snap.Clock.Now())
+	} else if snap.Clock.Since(since) > refusalGrace {
+		u.RefusalLasts = true
+	}
+	return true
+}
+
+// awaitsEviction reports whether a serving member is to get new volumes, or a new Pod of the same revision.
+func awaitsEviction(snap *state.Snapshot, m *state.Member) bool {
+	r := snap.Facts.Replacement
+	replaced := r.Phase != plan.NoReplacement && r.Group == m.Group && r.Ordinal == m.Ordinal
+	recreated := m.Problem != plan.NoPodProblem && m.Revision == plan.Current
+	return m.Pod == plan.Present && m.Health.Serves() && (replaced || recreated)
+}

@@ -26,7 +26,7 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 	for {
 		decision := plan.Next(f)
 		countsRefreshed := decision.Action != plan.Done && ob.refreshLeaderCounts(ctx, snap)
-		if countsRefreshed || ob.checkPeerPorts(ctx, snap, decision) || ob.checkAdmission(ctx, snap, decision) {
+		if countsRefreshed || ob.checkPeerPorts(ctx, snap, decision) || ob.checkAdmission(ctx, snap, decision) || ob.checkRestarts(ctx, snap, decision) {
 			continue
 		}
 		if decision.Action != plan.Prove {
@@ -34,6 +34,9 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 				ob.compareTrees(ctx, snap)
 			} else if dailyComparisonDue(snap, decision) {
 				ob.compareDaily(ctx, snap)
+			}
+			if snap.Admission.RestartRefusal == nil {
+				ob.refusedSince.Delete(snap.Ensemble.UID)
 			}
 			ob.serverRestarts.record(snap, decision)
 			blockEvictions(snap, decision)

@@ -48,6 +48,7 @@ type Caches struct {
 	followerChecks followerChecks
 	dryRuns        dryRuns
 	refusals       refusals
+	refusedSince   state.Cache[time.Time] // of evictions outside a rolling update
 	steps          steps
 	history        healthHistory
 	outages        outageTracker
@@ -75,6 +76,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.followerChecks.Delete(ensemble)
 	c.dryRuns.Delete(ensemble)
 	c.refusals.Delete(ensemble)
+	c.refusedSince.Delete(ensemble)
 	c.steps.Delete(ensemble)
 	c.history.Delete(ensemble)
 	c.outages.Delete(ensemble)

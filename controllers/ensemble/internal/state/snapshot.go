@@ -102,6 +102,9 @@ type credentials struct {
 type Admission struct {
 	Checked bool
 	Refusal error
+	// These are the same for evictions outside a rolling update.
+	RestartsChecked bool
+	RestartRefusal  error
 }
 
 // DNSCheck holds the DNS results that the agents reported in one reconcile.

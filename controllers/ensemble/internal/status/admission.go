@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -11,8 +12,12 @@ import (
 
 // podRefusedMessage returns the message for the PodRefused reason.
 func podRefusedMessage(snap *state.Snapshot, _ plan.Decision) string {
-	return fmt.Sprintf("No member is restarted, because the API server would refuse its new Pod: %s. Correct the cause, or revert the spec. "+
-		"If only this check is refused, set the annotation %s=true", kube.Truncated(kube.Line(fmt.Sprint(snap.Admission.Refusal)), kube.MaxLine/2), v1alpha1.AnnotationSkipPodCheck)
+	return "No member is restarted, because " + explainRefusal(cmp.Or(snap.Admission.Refusal, snap.Admission.RestartRefusal))
+}
+
+func explainRefusal(refusal error) string {
+	return fmt.Sprintf("the API server would refuse its new Pod: %s. Correct the cause, or revert the spec. "+
+		"If only this check is refused, set the annotation %s=true", kube.Truncated(kube.Line(fmt.Sprint(refusal)), kube.MaxLine/2), v1alpha1.AnnotationSkipPodCheck)
 }
 
 // withRefusalAdvice says first what to do about a Pod that the API server keeps refusing, because its error can be long.

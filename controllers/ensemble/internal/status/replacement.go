@@ -52,6 +52,9 @@ func replacementWarnings(snap *state.Snapshot, d plan.Decision) []string {
 // replacementObstacle explains why a replacement does not take its step.
 func replacementObstacle(snap *state.Snapshot) string {
 	f, name := &snap.Facts, snap.Ensemble.Name
+	if f.Update.RestartRefused[f.Replacement.Group].Has(f.Replacement.Ordinal) {
+		return explainRefusal(snap.Admission.RestartRefusal)
+	}
 	switch f.WhyReplacementWaits() {
 	case plan.NotAMember:
 		return "the member is stopped or being removed"
