@@ -180,7 +180,6 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		By("migrating again")
 		m.cutOver(ctx)
 		m.complete(ctx)
-		Expect(m.printed).To(Not(ContainSubstring("Not all connections")))
 		Expect(kills).To(Equal(6), "two starts, two cutovers, the rollback and the completion")
 		m.afterCommand = nil
 

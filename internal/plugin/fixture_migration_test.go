@@ -33,6 +33,8 @@ type migrationCluster struct {
 	staleDNS      bool // the host names keep the Pods' addresses
 	ignoresSlices bool // DNS does not resolve the trial alias
 	lookupsFail   bool // exec fails for getent
+	dialsFail     bool // exec fails for bash
+	trialFails    bool // the trial Service cannot be created
 	membersFail   bool // no member runs
 	sourceIsKept  bool // the source's operator runs
 	writesLeft    int  // until the plugin is killed; negative for no limit
@@ -204,6 +206,9 @@ func (m *migrationCluster) audit(written client.Object) {
 
 // Exec resolves host names in the members.
 func (m *migrationCluster) Exec(ctx context.Context, pod client.ObjectKey, container string, command []string, out io.Writer) error {
+	if m.dialsFail && command[0] == "bash" {
+		return io.ErrUnexpectedEOF
+	}
 	if !strings.Contains(command[2], "getent") {
 		return m.fakeSource.Exec(ctx, pod, container, command, out)
 	}
@@ -264,6 +269,9 @@ func (c interrupted) write(o client.Object, do func() error) error {
 }
 
 func (c interrupted) Create(ctx context.Context, o client.Object, options ...client.CreateOption) error {
+	if c.m.trialFails && o.GetName() == trialService {
+		return errors.New("forbidden")
+	}
 	if len(new(client.CreateOptions).ApplyOptions(options).DryRun) > 0 {
 		return c.Client.Create(ctx, o, options...)
 	}

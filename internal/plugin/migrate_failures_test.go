@@ -141,7 +141,7 @@ func TestMigrate_KeepsNamesThatCannotBeChecked(t *testing.T) {
 	m := newMigrationCluster(t)
 	m.lookupsFail = true
 	for range 2 {
-		if got := m.migrate(runFlags+"--yes", exitFindings, "getent"); strings.Contains(got.err, "headless at the source") || strings.Contains(got.err, "not taken effect") {
+		if got := m.migrate(runFlags+"--yes --skip-network-check", exitFindings, "getent"); strings.Contains(got.err, "headless at the source") || strings.Contains(got.err, "not taken effect") {
 			t.Fatalf("a failed exec counts as a wrong answer: %s", got.err)
 		}
 	}

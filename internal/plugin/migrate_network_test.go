@@ -67,3 +67,27 @@ func TestMigrate_IgnoresTheTrialServiceOfAKilledRun(t *testing.T) {
 		t.Errorf("it was taken for a Service of the source: %+v", after)
 	}
 }
+
+func TestMigrate_StopsIfTheNetworkCannotBeChecked(t *testing.T) {
+	m := newMigrationCluster(t)
+	for _, fault := range []*bool{&m.dialsFail, &m.trialFails, &m.lookupsFail} {
+		*fault = true
+		m.migrate(runFlags+"--yes", exitFindings, "--skip-network-check")
+		m.expectSourceRuns()
+		*fault = false
+	}
+	m.dialsFail, m.trialFails = true, true
+	m.migrate(runFlags+"--yes --skip-network-check", exitOK, "is complete")
+}
+
+func TestMigrate_NotesThatAliasesAreDisabled(t *testing.T) {
+	m := newMigrationCluster(t)
+	m.aliases = false
+	m.migrate(runFlags+"--yes --offline", exitOK, "Host aliases were not tried")
+}
+
+func TestMigrate_NotesThatAMeshHidesBlockedPorts(t *testing.T) {
+	m := newMigrationCluster(t)
+	m.set.Spec.Template.Spec.Containers[0].Name = "istio-proxy" // the members' Pods are copies of this template
+	m.migrate(runFlags+"--yes", exitOK, "is inconclusive")
+}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
@@ -40,6 +42,12 @@ func IsAmbient(pod *v1alpha1.PodTemplate) bool {
 		return mode == ambient
 	}
 	return pod.ServiceMesh == v1alpha1.ServiceMeshAmbient
+}
+
+// HasProxy reports whether a running Pod has a mesh's sidecar, or is redirected to Istio's node proxy.
+func HasProxy(pod *corev1.Pod) bool {
+	isProxy := func(c corev1.Container) bool { return c.Name == "istio-proxy" || c.Name == "linkerd-proxy" }
+	return pod.Annotations["ambient.istio.io/redirection"] == "enabled" || slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), isProxy)
 }
 
 // Metadata returns the labels and annotations for spec.pod.serviceMesh. It leaves out each key

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/mesh"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/observe"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/traffic"
@@ -30,11 +31,18 @@ const (
 	skipAdvice = "To continue anyway, add --skip-network-check"
 )
 
-// checkConnections fails if a server of either side cannot reach one of the other. The members can follow the source
+var errNoAlias = errors.New("the operator has published none. It needs the chart value hostAliases.enabled=true, and must not be older than this plugin")
+
+// checkConnections fails unless each server of either side reaches those of the other. The members can follow the source
 // although the opposite direction is blocked. The cutover would then stop the source's servers, and prevent a rollback.
 func (x *Executor) checkConnections(ctx context.Context, snap *state.Snapshot) error {
 	if x.SkipNetworkCheck {
 		return nil
+	}
+	pods := slices.Concat(snap.Source.Pods, snap.Target.Pods)
+	if i := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return mesh.HasProxy(&pod) }); i >= 0 {
+		x.Say("note: The network check is inconclusive, because the mesh proxy of " + pods[i].Name + " can accept connections that it cannot forward. " +
+			"Check that the mesh lets the source and the members reach each other's quorum and election ports.")
 	}
 	routes := traffic.Routes(snap)
 	return x.await(ctx, policyDelay, func() error {
@@ -49,7 +57,8 @@ func (x *Executor) checkConnections(ctx context.Context, snap *state.Snapshot) e
 				"Check the NetworkPolicies and DNS. %s", routes[i].Pod, strings.Join(blocked[i], ", "), skipAdvice)
 		}
 		if err := cmp.Or(failures...); err != nil && ctx.Err() == nil {
-			x.Say("note: Not all connections between the source and the members were checked: " + err.Error() + ".")
+			return fmt.Errorf("the connections between the source and the members could not be checked: %w. "+
+				"The check needs the permission for pods/exec, and bash in each server's container. %s", err, skipAdvice)
 		}
 		return ctx.Err()
 	})
@@ -68,7 +77,7 @@ func (x *Executor) blockedOn(ctx context.Context, route *traffic.Route) ([]strin
 	}), nil
 }
 
-// tryAlias fails if the cluster's DNS does not resolve an alias that the operator has published for a temporary Service.
+// tryAlias fails unless the cluster's DNS resolves an alias that the operator has published for a temporary Service.
 func (x *Executor) tryAlias(ctx context.Context, snap *state.Snapshot) error {
 	// Offline, the real aliases exist only after the copy.
 	unprovided := snap.Record.Path == state.LivePath && len(snap.Aliases) == 0
@@ -81,44 +90,45 @@ func (x *Executor) tryAlias(ctx context.Context, snap *state.Snapshot) error {
 		defer cancel()
 		_ = x.Cluster.Delete(ctx, trial) // otherwise it is deleted with the ensemble
 	}()
-	err := x.resolveTrial(ctx, snap, trial)
-	if errors.Is(err, observe.ErrWrongAddress) {
+	switch err := x.resolveTrial(ctx, snap, trial); {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.Is(err, observe.ErrWrongAddress):
 		return fmt.Errorf("%w. The cluster's DNS does not read EndpointSlices, as kube-dns on GKE does not, so the host names below service/%s would stop working. "+
 			"Use CoreDNS. Or change their clients to %s, set the operator's chart value hostAliases.enabled=false, and delete endpointslice/%s if it exists. %s",
 			err, snap.Saved.Headless, snap.NewAddress(), hostalias.SliceName(snap.Saved.Headless), skipAdvice)
-	}
-	if err != nil && ctx.Err() == nil {
+	case errors.Is(err, errNoAlias) && len(snap.Aliases) == 0: // nothing shows that aliases are enabled
 		x.Say("note: Host aliases were not tried: " + err.Error() + ".")
+	case err != nil:
+		return fmt.Errorf("a trial host alias could not be checked: %w. %s", err, skipAdvice)
 	}
 	x.aliasTried = true
-	return ctx.Err()
+	return nil
 }
 
 func (x *Executor) resolveTrial(ctx context.Context, snap *state.Snapshot, trial *corev1.Service) error {
 	if err := x.create(ctx, trial); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
-	var address string
-	err := x.Poll(ctx, aliasDelay, func() (bool, error) {
+	address, limit := "", aliasDelay
+	if len(snap.Aliases) > 0 { // the operator provides aliases, but may be restarting
+		limit = Patience
+	}
+	err := x.Poll(ctx, limit, func() (bool, error) {
 		slice := &discoveryv1.EndpointSlice{}
 		_, err := x.Cluster.GetIfExists(ctx, snap.Namespace, hostalias.SliceName(trial.Name), slice)
 		address = hostalias.Addresses(slice)[hostalias.TrialHost]
 		return address != "", err
 	})
 	if err != nil || address == "" {
-		return cmp.Or(err, errors.New("the operator has published none. It needs the chart value hostAliases.enabled=true"))
+		return cmp.Or(err, errNoAlias)
 	}
 	if len(snap.Target.Pods) == 0 {
 		return observe.ErrNoLookup
 	}
 	x.Say("Checking that the cluster's DNS resolves host aliases.")
 	name := fmt.Sprintf("%s.%s.%s.svc", hostalias.TrialHost, trial.Name, snap.Namespace)
-	var unresolved error
-	err = x.Poll(ctx, trialDelay, func() (bool, error) {
-		unresolved = x.Cluster.CheckName(ctx, snap.Target.Pods[0].Name, name, []string{address})
-		return !errors.Is(unresolved, observe.ErrWrongAddress), nil
-	})
-	return cmp.Or(err, unresolved)
+	return x.await(ctx, trialDelay, func() error { return x.Cluster.CheckName(ctx, snap.Target.Pods[0].Name, name, []string{address}) })
 }
 
 func trialService(snap *state.Snapshot) *corev1.Service {
