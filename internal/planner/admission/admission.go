@@ -70,26 +70,34 @@ func podOf(template *corev1.PodTemplateSpec, live *appsv1.StatefulSet, name stri
 	return pod
 }
 
-// Check returns why the API server would refuse the first new Pod, or why a ResourceQuota has no room for all.
+// Check returns why the API server would refuse the first new Pod of a StatefulSet, or why a ResourceQuota has no room for all.
 // answered is false if a request has failed for a temporary reason.
 func Check(ctx context.Context, writer client.Writer, live client.Reader, replacements []Replacement) (answered bool, refusal error) {
 	i := slices.IndexFunc(replacements, func(r Replacement) bool { return r.New != nil })
 	if i < 0 {
 		return true, nil
 	}
-	first := replacements[i].New
 	var quotas corev1.ResourceQuotaList
-	listErr := live.List(ctx, &quotas, client.InNamespace(first.Namespace))
+	listErr := live.List(ctx, &quotas, client.InNamespace(replacements[i].New.Namespace))
 	for i := range quotas.Items {
 		if err := checkQuota(&quotas.Items[i], replacements); err != nil {
 			return true, fmt.Errorf("ResourceQuota %s: %w", quotas.Items[i].Name, err)
 		}
 	}
-	err := writer.Create(ctx, first.DeepCopy(), client.DryRunAll)
-	if isRefusal(err) {
-		return true, err
+	answered = isAnswer(listErr)
+	tried := map[string]bool{} // by StatefulSet
+	for _, r := range replacements {
+		if r.New == nil || tried[r.New.OwnerReferences[0].Name] {
+			continue
+		}
+		tried[r.New.OwnerReferences[0].Name] = true
+		err := writer.Create(ctx, r.New.DeepCopy(), client.DryRunAll)
+		if isRefusal(err) {
+			return true, err
+		}
+		answered = answered && isAnswer(err)
 	}
-	return isAnswer(err) && isAnswer(listErr), nil
+	return answered, nil
 }
 
 func isAnswer(err error) bool {

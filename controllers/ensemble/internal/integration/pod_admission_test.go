@@ -92,6 +92,17 @@ func TestAnUpdateWhosePodsAreRefusedRestartsNoMember(t *testing.T) {
 	}
 }
 
+func TestAnUpdateWhoseObserversAreRefusedRestartsNoVoter(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
+	before := h.Pods()
+	h.Operators[0].Faults.Rejects = func(r simulator.Request) bool { return r.Verb == "create" && r.Name == "zk-observers-0" }
+	h.changeTemplate(e)
+	h.awaitPodRefused(e)
+	h.expectSamePods(before)
+}
+
 func TestThePodCheckCanBeSkipped(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
