@@ -12,7 +12,10 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -210,4 +213,35 @@ func TestRecover_KeepsThePVCOfAnotherZooKeeper(t *testing.T) {
 			r.expect("", "--yes", exitFailed, c.want, "data-zk-0 "+c.volume)
 		})
 	}
+}
+
+// hasMirror shows an operator with a serverRepository, and admits only images from there.
+type hasMirror struct{ client.Client }
+
+func (c hasMirror) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	switch list := list.(type) {
+	case *rbacv1.RoleBindingList:
+		list.Items = []rbacv1.RoleBinding{{Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: "system", Name: "operator"}}}}
+	case *appsv1.DeploymentList:
+		list.Items = make([]appsv1.Deployment, 1)
+		list.Items[0].Spec.Template.Spec = corev1.PodSpec{ServiceAccountName: "operator", Containers: []corev1.Container{{Args: []string{"--server-repository=mirror.example/zk"}}}}
+	default:
+		return c.Client.List(ctx, list, options...)
+	}
+	return nil
+}
+
+func (c hasMirror) Create(ctx context.Context, o client.Object, options ...client.CreateOption) error {
+	if pod, is := o.(*corev1.Pod); is && !strings.HasPrefix(pod.Spec.Containers[0].Image, "mirror.example/zk:") {
+		return apierrors.NewBadRequest("a webhook denied the request for " + pod.Spec.Containers[0].Image)
+	}
+	return c.Client.Create(ctx, o, options...)
+}
+
+func TestRecover_UsesTheOperatorsMirror(t *testing.T) {
+	r := newRetainedVolumes(t)
+	r.d.Client = hasMirror{r.d.Client}
+	r.release("a", "data-zk-0", 0, "conf/zoo.cfg.dynamic.100000000", serverListOf(1))
+	r.expect("", "--yes --image=busybox", exitFailed, "busybox", "data-zk-0 a")
+	r.expect("", "--yes", exitOK, "The members were", "data-zk-0 a zk")
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi/legacytext"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
-	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -51,7 +50,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&o.from, "from", "", "disk or archive; required if a copy is suspect or cannot be compared (default: the newest)")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
 	flags.StringSliceVar(&o.volumes, "volumes", nil, "PersistentVolumes of a deleted ensemble; required if some of them may be outdated (default: all)")
-	flags.StringVar(&o.image, "image", "docker.io/library/zookeeper:"+convert.NewestVersion, "image with sh and grep that reads those volumes")
+	flags.StringVar(&o.image, "image", "", "image with sh and grep that reads those volumes (default: ZooKeeper's, from the operator's serverRepository if that is set)")
 	flags.Int64Var(&o.user, "run-as-user", 0, "user ID that reads those volumes; that of the members (default: 1000, or assigned by OpenShift)")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery or a temporary Pod to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")

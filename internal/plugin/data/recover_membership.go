@@ -17,6 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -48,6 +49,9 @@ type diskState struct {
 // readMembership returns the state with the newest server list of the newest data generation.
 func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) (newest diskState, _ error) {
 	const omit = "That member may have the newest data. To continue without it, see " + volumesGuide
+	if o.image == "" {
+		o.image = cmp.Or(c.ServerRepository(ctx), "docker.io/library/zookeeper") + ":" + convert.NewestVersion
+	}
 	pairingIDs := map[workload.ClaimName]string{}
 	for _, v := range volumes {
 		output, err := o.readVolume(ctx, s, c, v.claimName())

@@ -82,7 +82,7 @@ func superuserPort(member *corev1.Pod) int32 {
 // container prefers the operator's agent, because that of a member can be much older. member may be nil.
 func (j *comparisonJob) container(ctx context.Context, job treecompare.Job, member *corev1.Pod) (corev1.Container, error) {
 	text, err := json.Marshal(job)
-	c := unprivilegedContainer(comparisonContainer, j.cluster.operatorAgentImage(ctx), "/"+agentapi.Program, agentapi.Compare, string(text))
+	c := unprivilegedContainer(comparisonContainer, j.cluster.OperatorAgentImage(ctx), "/"+agentapi.Program, agentapi.Compare, string(text))
 	c.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: *resource.NewQuantity(jobMemory, resource.BinarySI)}
 	c.Resources.Limits[corev1.ResourceMemory] = *resource.NewQuantity(4*jobMemory, resource.BinarySI)
 	c.Env = []corev1.EnvVar{{Name: "GOMEMLIMIT", Value: strconv.Itoa(3 * jobMemory)}}

@@ -38,7 +38,7 @@ func TestOnlyAnOperatorOfTheNamespaceProvidesTheImage(t *testing.T) {
 	others := append(operatorIn("a-tenant", "statefulsets")[:1], operatorIn("another", "events")...)
 	for want, own := range map[string][]client.Object{"": nil, "system": operatorIn("system", "statefulsets")} {
 		c := &Cluster{Client: fake.NewClientBuilder().WithObjects(others...).WithObjects(own...).Build(), Namespace: "app"}
-		if got := c.operatorAgentImage(t.Context()); got != want {
+		if got := c.OperatorAgentImage(t.Context()); got != want {
 			t.Errorf("got the image %q, want %q", got, want)
 		}
 	}

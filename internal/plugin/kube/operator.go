@@ -15,10 +15,20 @@ import (
 // OperatorLabels are the labels that the chart puts on the operator's objects.
 var OperatorLabels = client.MatchingLabels{workload.OperatorLabel: workload.OperatorName}
 
-// operatorAgentImage returns the agent image of the operator that manages this namespace, or "" if that cannot be read.
+// OperatorAgentImage returns the agent image of the operator that manages this namespace, or "" if that cannot be read.
+func (c *Cluster) OperatorAgentImage(ctx context.Context) string {
+	return c.operatorFlag(ctx, "--agent-image")
+}
+
+// ServerRepository returns that operator's mirror of ZooKeeper's image, or "" if it has none or cannot be read.
+func (c *Cluster) ServerRepository(ctx context.Context) string {
+	return c.operatorFlag(ctx, "--server-repository")
+}
+
+// operatorFlag returns a flag of the operator that manages this namespace, or "" if that cannot be read.
 //
 // Any tenant can give a Deployment the operator's labels, so only one counts whose ServiceAccount is bound here.
-func (c *Cluster) operatorAgentImage(ctx context.Context) string {
+func (c *Cluster) operatorFlag(ctx context.Context, name string) string {
 	for _, account := range c.operatorAccounts(ctx) {
 		var operators appsv1.DeploymentList
 		if account.Kind != rbacv1.ServiceAccountKind || account.Namespace == "" || c.List(ctx, &operators, client.InNamespace(account.Namespace), OperatorLabels) != nil {
@@ -27,8 +37,8 @@ func (c *Cluster) operatorAgentImage(ctx context.Context) string {
 		for i := range operators.Items {
 			pod := &operators.Items[i].Spec.Template.Spec
 			for _, argument := range pod.Containers[0].Args {
-				if image, found := strings.CutPrefix(argument, "--agent-image="); found && pod.ServiceAccountName == account.Name {
-					return image
+				if value, found := strings.CutPrefix(argument, name+"="); found && pod.ServiceAccountName == account.Name {
+					return value
 				}
 			}
 		}
