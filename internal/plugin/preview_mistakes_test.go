@@ -30,3 +30,21 @@ func TestPlan_ExplainsCommonMistakes(t *testing.T) {
 		})
 	}
 }
+
+// planSpec runs plan for the ensemble zk with further fields.
+func (d *fixture) planSpec(fields string) result {
+	d.Helper()
+	return d.run("{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperEnsemble, metadata: {name: zk}, "+
+		"spec: {version: 3.9.7, storage: {data: {size: 10Gi}}, "+fields+"}}", "plan -f -")
+}
+
+func TestPlan_NamesMissingObjectsUnlessTheyAreOptional(t *testing.T) {
+	got := newFixture(t).planSpec(`pod: {
+  env: [{name: A, valueFrom: {secretKeyRef: {name: token, key: a}}}, {name: B, valueFrom: {secretKeyRef: {name: spare, key: a, optional: true}}}],
+  volumes: [{name: files, mountPath: /mnt/files, configMap: {name: files}}]},
+  backup: {store: {s3: {bucket: backups, region: us-east-1, credentialsSecret: keys}}}`)
+	got.expect(t, exitOK, "Secret token does not exist", "ConfigMap files does not exist", "Secret keys does not exist")
+	if strings.Contains(got.out, "spare") {
+		t.Errorf("an optional Secret is reported: %s", got.out)
+	}
+}

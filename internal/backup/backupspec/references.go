@@ -21,6 +21,8 @@ type Reference struct {
 	Keys string
 	// Optional means that the members can start without it.
 	Optional bool
+	// MarkedOptional means that the spec itself allows it to be absent.
+	MarkedOptional bool
 }
 
 type references []Reference
@@ -29,6 +31,8 @@ const (
 	secret    = "Secret"
 	configMap = "ConfigMap"
 	keyPair   = "tls.crt, tls.key"
+
+	pullSecrets = "pod.imagePullSecrets"
 )
 
 // References returns the objects that must be recreated for a spec.
@@ -46,7 +50,7 @@ func References(spec *v1alpha1.ZooKeeperEnsembleSpec) []Reference {
 		r.add(configMap, ref.Name, "logging", ref.Key, nil)
 	}
 	for _, pull := range spec.Pod.ImagePullSecrets {
-		r.add(secret, pull.Name, "pod.imagePullSecrets", corev1.DockerConfigJsonKey, new(true))
+		r.add(secret, pull.Name, pullSecrets, corev1.DockerConfigJsonKey, nil)
 	}
 	r.add("ServiceAccount", spec.Pod.ServiceAccountName, "pod", "", nil)
 	r.addEnv("pod.env", spec.Pod.Env)
@@ -61,7 +65,8 @@ func References(spec *v1alpha1.ZooKeeperEnsembleSpec) []Reference {
 }
 
 func (r *references) add(kind, name, field, keys string, optional *bool) {
-	*r = append(*r, Reference{"v1", kind, name, field, keys, (optional != nil && *optional) || strings.HasPrefix(field, "backup")})
+	marked := ptr.Deref(optional, false)
+	*r = append(*r, Reference{"v1", kind, name, field, keys, marked || field == pullSecrets || strings.HasPrefix(field, "backup"), marked})
 }
 
 func (r *references) addClasses(spec *v1alpha1.ZooKeeperEnsembleSpec) {

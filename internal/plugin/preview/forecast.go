@@ -77,7 +77,7 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	f.Warnings = append(view.config.Warnings(), accessWarnings(current, next)...)
 	missing := missingReferences(ctx, c, next)
 	for _, r := range missing {
-		f.Warnings = append(f.Warnings, r.warning())
+		f.Warnings = append(f.Warnings, missingWarning(r))
 	}
 	if f.Rejected = view.rejection(); f.Rejected != "" {
 		return f, nil
@@ -98,7 +98,7 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 		pods, _ = c.ListPods(ctx, current) // without permission to list Pods there is no check and no estimate
 		f.PodRefused = view.podRefusal(ctx, c, o, pods)
 		o.Update.PodRefused = f.PodRefused != ""
-		o.Update.SecretInvalid = slices.ContainsFunc(missing, func(r reference) bool { return r.field == certificateField })
+		o.Update.SecretInvalid = slices.ContainsFunc(missing, isCertificate)
 	}
 	steps, last := view.forecast(o)
 	for _, s := range steps {
