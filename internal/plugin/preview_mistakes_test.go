@@ -1,8 +1,13 @@
 package plugin
 
 import (
+	"context"
 	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 )
 
 func TestPlan_ExplainsCommonMistakes(t *testing.T) {
@@ -47,4 +52,35 @@ func TestPlan_NamesMissingObjectsUnlessTheyAreOptional(t *testing.T) {
 	if strings.Contains(got.out, "spare") {
 		t.Errorf("an optional Secret is reported: %s", got.out)
 	}
+}
+
+func TestPlan_TriesThePodsOfANewEnsemble(t *testing.T) {
+	d := newFixture(t)
+	d.planSpec("pod: {runtimeClassName: absent}").expect(t, exitFindings, "would refuse the new Pods", "Then: PodRefused")
+	d.planSpec("pod: {runtimeClassName: absent}, mode: Stop").expect(t, exitOK)
+	d.Client = hasMirror{d.Client}
+	if got := d.planSpec("observers: {replicas: 1}"); got.code != exitOK || strings.Contains(got.out, "refuse") {
+		t.Errorf("%+v", got)
+	}
+	d.planSpec("image: other").expect(t, exitOK, "A policy refuses a trial Pod")
+}
+
+// hasPodQuota shows a quota with room for two more Pods. A real one would stay in the API server's cache for the next test.
+type hasPodQuota struct{ client.Client }
+
+func (c hasPodQuota) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if quotas, is := list.(*corev1.ResourceQuotaList); is {
+		return yaml.Unmarshal([]byte("items: [{status: {hard: {pods: 5}, used: {pods: 3}}}]"), quotas)
+	}
+	return c.Client.List(ctx, list, options...)
+}
+
+func TestPlan_AddsNewMembersToAQuota(t *testing.T) {
+	d := newFixture(t)
+	d.createEnsemble("zk")
+	d.Client = hasPodQuota{d.Client}
+	d.planSpec("replicas: 5").expect(t, exitOK, "matches the spec")
+	d.planSpec("replicas: 7").expect(t, exitFindings, "zk-5 would bring pods to 6", "Then: PodRefused")
+	d.planSpec("observers: {replicas: 3}").expect(t, exitFindings, "zk-observers-2 would bring")
+	d.planSpec("replicas: 1, observers: {replicas: 3}").expect(t, exitOK, "matches the spec")
 }

@@ -28,16 +28,30 @@ func IsSkipped(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return e.Annotations[v1alpha1.AnnotationSkipPodCheck] == "true"
 }
 
-// Replacement is a running Pod, and the one that its StatefulSet will create instead. New is nil for a member that leaves.
+// Replacement is a running Pod, and the one that its StatefulSet will create instead. New is nil for a member that leaves,
+// and Old for one that starts.
 type Replacement struct{ Old, New *corev1.Pod }
 
 // Replace returns the replacement of a Pod by the desired template of its live StatefulSet.
 func Replace(old *corev1.Pod, desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (Replacement, error) {
+	r, err := Add(old.Name, desired, live)
+	r.Old = old
+	return r, err
+}
+
+// Add returns a Pod that a StatefulSet will create in addition. live is nil if the StatefulSet does not exist yet.
+func Add(name string, desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (Replacement, error) {
 	template, err := workload.PodTemplateOf(desired)
 	if err != nil {
 		return Replacement{}, err
 	}
-	return Replacement{old, podOf(&template.Template, live, old.Name)}, nil
+	if live == nil {
+		live = &appsv1.StatefulSet{
+			ObjectMeta: metav1.ObjectMeta{Namespace: *desired.Namespace, Name: *desired.Name, UID: "dry-run"},
+			Spec:       appsv1.StatefulSetSpec{ServiceName: *desired.Spec.ServiceName},
+		}
+	}
+	return Replacement{New: podOf(&template.Template, live, name)}, nil
 }
 
 // Recreate returns the replacement of a Pod by the template that its StatefulSet already has.

@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,16 +21,16 @@ func checkQuota(quota *corev1.ResourceQuota, replacements []Replacement) error {
 			}
 			needed := usage(quota, r.predicted(), name)
 			if used.Add(needed); !needed.IsZero() && used.Cmp(hard) > 0 {
-				return fmt.Errorf("replacing %s would bring %s to %s, and the limit is %s", r.Old.Name, name, &used, &hard)
+				return fmt.Errorf("the new Pod %s would bring %s to %s, and the limit is %s", r.New.Name, name, &used, &hard)
 			}
 		}
 	}
 	return nil
 }
 
-// predicted returns the new Pod with the sidecars and the default resources that admission has given the old one.
+// predicted returns the new Pod with the sidecars and the default resources that admission has given the old one, if any.
 func (r Replacement) predicted() *corev1.Pod {
-	pod := r.Old.DeepCopy()
+	pod := cmp.Or(r.Old, r.New).DeepCopy()
 	pod.Spec.PriorityClassName = r.New.Spec.PriorityClassName
 	for _, next := range r.New.Spec.Containers {
 		i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == next.Name })
@@ -54,7 +55,7 @@ func merged(lists ...corev1.ResourceList) corev1.ResourceList {
 // usage returns what a Pod's containers count against one limit of a quota. The agent's init container needs no more than the server.
 func usage(quota *corev1.ResourceQuota, pod *corev1.Pod, name corev1.ResourceName) (sum resource.Quantity) {
 	switch {
-	case !inScope(quota, pod):
+	case pod == nil || !inScope(quota, pod):
 		return sum
 	case name == corev1.ResourcePods || name == "count/pods":
 		return resource.MustParse("1")

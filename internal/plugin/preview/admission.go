@@ -1,8 +1,9 @@
 package preview
 
 import (
+	"cmp"
 	"context"
-	"maps"
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,31 +14,64 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
-// podRefusal makes the operator's check of the new Pods with the user's permissions. It returns "" if they pass.
-func (s *clusterView) podRefusal(ctx context.Context, c *kube.Cluster, o *plan.Observation, pods map[string]*corev1.Pod) string {
-	desired, err := s.build(s.next, s.config)
-	if err != nil || admission.IsSkipped(s.next) {
-		return ""
+// policyDenial matches the errors of webhooks, ValidatingAdmissionPolicies and OpenShift's constraints.
+var policyDenial = regexp.MustCompile(`denied (the )?request|security context constraint`)
+
+// checkPods tries the new Pods with the user's permissions, and adds a refusal to the forecast.
+func (s *clusterView) checkPods(ctx context.Context, c *kube.Cluster, o *plan.Observation, pods map[string]*corev1.Pod, f *forecast) {
+	if admission.IsSkipped(s.next) || o.Stop || o.Paused {
+		return
 	}
-	var replacements []admission.Replacement
+	isNew := s.sets[plan.Voters] == nil
+	if isNew {
+		target := &kube.Cluster{Client: c.Client, Namespace: s.next.Namespace}
+		s.agentImage, s.serverRepository = cmp.Or(target.OperatorAgentImage(ctx), workload.OperatorName), target.ServerRepository(ctx)
+	}
+	switch _, err := admission.Check(ctx, c.Client, c.Client, s.podChanges(o, pods)); {
+	case err == nil:
+	case isNew && policyDenial.MatchString(err.Error()):
+		f.Warnings = append(f.Warnings, "A policy refuses a trial Pod, whose images and user ID may differ from those that the operator chooses: "+err.Error())
+	default:
+		f.PodRefused, o.Update.PodRefused = err.Error(), true
+	}
+}
+
+// podChanges returns the Pods that are removed, added and replaced. Scaling precedes the update.
+func (s *clusterView) podChanges(o *plan.Observation, pods map[string]*corev1.Pod) []admission.Replacement {
+	desired, err := s.build(s.next, s.config)
+	if err != nil {
+		return nil
+	}
+	var scaled, updated []admission.Replacement
 	for g, set := range s.sets {
-		if set == nil || desired[g] == nil || !o.Groups[g].Hold.Changes {
-			continue
-		}
-		for _, name := range slices.Sorted(maps.Keys(pods)) {
-			ordinal, isMember := workload.Ordinal(name, set.Name)
-			if !isMember {
+		group := &o.Groups[g]
+		for ordinal := range max(group.Live, group.Desired) {
+			name := podName(s.next, plan.Group(g), ordinal)
+			if ordinal >= group.Desired || desired[g] == nil {
+				scaled = append(scaled, admission.Replacement{Old: pods[name]})
 				continue
 			}
-			if ordinal >= o.Groups[g].Desired { // scaling precedes the update
-				replacements = slices.Insert(replacements, 0, admission.Replacement{Old: pods[name]})
-			} else if r, err := admission.Replace(pods[name], desired[g], set); err == nil {
-				replacements = append(replacements, r)
+			r, err := admission.Add(name, desired[g], set)
+			switch r.Old = pods[name]; {
+			case err != nil:
+				return nil
+			case r.Old != nil && group.Hold.Changes:
+				updated = append(updated, r)
+			case r.Old == nil && ordinal >= group.Live && !o.Update.Withheld: // a withheld template is not the one that it gets
+				scaled = append(scaled, r)
 			}
 		}
 	}
-	if _, err := admission.Check(ctx, c.Client, c.Client, replacements); err != nil {
-		return err.Error()
+	return append(scaled, updated...)
+}
+
+// endAtRefusal corrects a forecast in which the Pods of new members are refused, because the planner assumes that they start.
+func (f *forecast) endAtRefusal() {
+	if f.PodRefused == "" || f.FinalReason == string(plan.PodRefused) {
+		return
 	}
-	return ""
+	f.FinalReason = string(plan.PodRefused)
+	if i := slices.IndexFunc(f.Steps, func(s step) bool { return s.action == plan.Grow || s.action == plan.OpenFormation }); i >= 0 {
+		f.Steps = f.Steps[:i+1]
+	}
 }

@@ -38,7 +38,7 @@ type forecast struct {
 	Steps  []step `json:"steps"`
 	// Restarts is the estimated duration of all restarts, from the members' last start.
 	Restarts string `json:"restarts,omitempty"`
-	// FinalReason is the reason of the Ready condition after the last step.
+	// FinalReason is the reason of the Ready condition after the last step, or PodRefused.
 	FinalReason string `json:"ends"`
 }
 
@@ -95,16 +95,16 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	}
 	var pods map[string]*corev1.Pod
 	if current != nil {
-		pods, _ = c.ListPods(ctx, current) // without permission to list Pods there is no check and no estimate
-		f.PodRefused = view.podRefusal(ctx, c, o, pods)
-		o.Update.PodRefused = f.PodRefused != ""
+		pods, _ = c.ListPods(ctx, current) // without permission to list Pods an update has no check and no estimate
 		o.Update.SecretInvalid = slices.ContainsFunc(missing, isCertificate)
 	}
+	view.checkPods(ctx, c, o, pods, f)
 	steps, last := view.forecast(o)
 	for _, s := range steps {
 		f.Steps = append(f.Steps, stepOf(next, s, o, view.omitsElectionSnapshot()))
 	}
 	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
+	f.endAtRefusal()
 	if current != nil {
 		f.Warnings = append(f.Warnings, view.unsavedDataNotes(o, steps)...)
 		f.Restarts = estimateRestartTime(f.Steps, pods)

@@ -142,7 +142,7 @@ func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Conf
 	in := workload.Input{
 		Ensemble: e, Config: config, ClusterDomain: workload.DomainOfSet(e, set), Live: set, LiveObservers: s.sets[plan.Observers],
 		Replicas: e.Spec.Replicas, ObserverReplicas: e.Spec.Observers.Replicas, QuorumTLS: next.quorum, Access: next.clients,
-		RequestCap: s.requestCap(config),
+		RequestCap: s.requestCap(config), AgentImage: s.agentImage, ServerRepository: s.serverRepository,
 	}
 	if set != nil {
 		in.AgentImage, in.ServerRepository = workload.ImagesOf(set)

@@ -30,6 +30,8 @@ type clusterView struct {
 	volumes       map[string]plan.Volumes // by Pod name
 	migration     migrationView
 	portsListed   bool // the members ConfigMap lists client ports; read only if that may change
+	// agentImage and serverRepository are used only without a StatefulSet.
+	agentImage, serverRepository string
 	// otherVersion is true if the operator builds other Pod templates than this program: the ensemble is up to
 	// date, but its template differs from the one built here.
 	otherVersion bool
