@@ -119,7 +119,8 @@ func TestReplaceMember_WaitsAndNamesTheNextStep(t *testing.T) {
 	}}
 	d.expectReplace("", "0 --yes", exitFailed, false, "not with the StorageClass in the spec", "run the command again")
 	class = "fast"
-	d.expectReplace("", "0 --yes", exitOK, false, "zk-0 serves from new volumes", "zk-1, zk-2\nNext: kubectl zk replace-member zk zk-1")
+	d.editStatus(func(s *v1alpha1.ZooKeeperEnsembleStatus) { s.ObservedGeneration = d.zk().Generation })
+	d.expectReplace("", "0 --yes --wait", exitOK, false, v1alpha1.ReasonAsSpecified, "zk-0 serves from new volumes", "zk-1, zk-2\nNext: kubectl zk replace-member zk zk-1")
 }
 
 // The operator may have read the request for the last time just before it was withdrawn.

@@ -42,6 +42,8 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command.Flags().BoolVar(&acceptLeader, "accept-leader-data", false,
 		"continue although the members differ or cannot be compared; any member can lose what the leader lacks")
 	command.Flags().DurationVar(&timeout, "timeout", 15*time.Minute, "how long to wait; the request expires after this time")
+	var waiter kube.Waiter
+	waiter.AddFlag(command)
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		s := s.For(c.Target)
 		if timeout <= 0 {
@@ -58,7 +60,10 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if r.pod, err = podOf(e, arguments[1]); err != nil {
 			return err
 		}
-		return r.run(ctx, yes, timeout)
+		if err := r.run(ctx, yes, timeout); err != nil {
+			return err
+		}
+		return waiter.Until(ctx, s, c, e.Name, timeout)
 	})
 }
 
