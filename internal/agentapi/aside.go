@@ -1,6 +1,9 @@
 package agentapi
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // RepairHistory is the file on the data volume that limits how often a member is repaired.
 const RepairHistory = "zookeeper-repair"
@@ -13,3 +16,8 @@ var movedAside = regexp.MustCompile(`^(` + DataDir + `|` + LogDir + `)/version-2
 // IsMovedAside reports whether a path from [State.MovedAside] has a name that an agent gives to data that it moves aside.
 // No other path may be deleted.
 func IsMovedAside(path string) bool { return movedAside.MatchString(path) }
+
+// IsMovedAsideByRepair reports whether such a path has the files that a repair has replaced.
+func IsMovedAsideByRepair(path string) bool {
+	return IsMovedAside(path) && strings.Contains(path, ".corrupt-")
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // maxStep is how long no Pod may change before the step counts as late.
@@ -65,7 +66,20 @@ func isHeld(snap *state.Snapshot) bool {
 	return awaitsApproval || u.Paused || u.PodRefused || u.SecretInvalid || u.Uncertified || u.WrongVersion || u.ProtectionLost
 }
 
+// regainsVote reports whether a member without a vote is or was under repair. Nothing else shows that its vote was suspended.
+func regainsVote(snap *state.Snapshot, m *state.Member) bool {
+	agent := m.Report.Agent
+	if m.Group != plan.Voters || m.Ordinal >= snap.Ensemble.Spec.Replicas || snap.Facts.Voter(&m.Member) || agent == nil {
+		return false
+	}
+	underRepair := agent.Repair != nil && agent.Repair.Phase != ""
+	return underRepair || slices.ContainsFunc(agent.MovedAside, agentapi.IsMovedAsideByRepair)
+}
+
 func scalingProgress(snap *state.Snapshot) string {
+	if snap.AnyMember(func(m *state.Member) bool { return regainsVote(snap, m) }) {
+		return ""
+	}
 	spec := &snap.Ensemble.Spec
 	if spec.Observers.Replicas > 0 || snap.ObserverSet != nil {
 		return fmt.Sprintf("Scaling to %d voters and %d observers", spec.Replicas, spec.Observers.Replicas)
