@@ -241,3 +241,15 @@ func TestMigrate_BadInput(t *testing.T) {
 		}
 	}
 }
+
+func TestMigrate_CreatesTheEnsembleWithAnImage(t *testing.T) {
+	const image = "mirror.example/zookeeper:3.9.7"
+	m := newMigrationCluster(t)
+	m.migrate("--enforce-acls --check --image="+image, exitOK, "--image "+image)
+	m.migrate(runFlags+"--image="+image, exitFindings, "--image "+image) // stops at the question, and prints how to resume
+	if got := m.zk().Spec.Image; got != image {
+		t.Errorf("the image is %q", got)
+	}
+	m.migrate(runFlags+"--image=other", exitFailed, "already exists with another image")
+	m.migrate(runFlags+"--yes --image="+image, exitOK, "is complete")
+}

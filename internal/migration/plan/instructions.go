@@ -17,10 +17,7 @@ func manifestCommand(snap *state.Snapshot) string {
 	if snap.Offline || snap.Copy {
 		flags = append(flags, "--offline")
 	}
-	if snap.EnforceACLs {
-		flags = append(flags, "--enforce-acls")
-	}
-	return snap.Migrate(flags...) + " > " + snap.Name + ".yaml"
+	return snap.Migrate(append(flags, snap.Overrides()...)...) + " > " + snap.Name + ".yaml"
 }
 
 // checkAgain ends a list of steps. What follows depends on a new inspection, so it is not printed in advance.

@@ -18,6 +18,9 @@ type Request struct {
 	// ClusterFlags select the same cluster and identity in the printed commands.
 	ClusterFlags []string
 
+	// Image is the spec.image of the ensemble to create, or "".
+	Image string
+
 	// At most one of these is set.
 	Check, CheckDiscard, Copy, Run, Rollback, Manifests bool
 	Step                                                string
@@ -33,11 +36,14 @@ func (r *Request) Performs() bool { return r.Run || r.Rollback || r.Step != "" }
 
 // Overrides returns the flags that printed commands repeat. Those that can lose data are left out, because the
 // commands may be saved.
-func (r *Request) Overrides() []string {
+func (r *Request) Overrides() (flags []string) {
 	if r.EnforceACLs {
-		return []string{"--enforce-acls"}
+		flags = append(flags, "--enforce-acls")
 	}
-	return nil
+	if r.Image != "" {
+		flags = append(flags, "--image", r.Image)
+	}
+	return flags
 }
 
 // Object returns the ensemble's kind and name, as kubectl takes them.

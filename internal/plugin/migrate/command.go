@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/preflight"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
@@ -41,6 +42,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&from, "from", "", "source to migrate, as statefulset/NAME")
+	flags.StringVar(&r.Image, "image", "", "spec.image of the new ensemble (default: the operator's image for its version)")
 	flags.BoolVar(&r.Run, "run", false, "perform all remaining steps, and create the ensemble if it does not exist")
 	flags.BoolVar(&r.Rollback, "rollback", false, "restore the source, and delete the ensemble and its PVCs")
 	flags.StringVar(&r.Step, "step", "", "perform one printed step without a prompt, if it is the next one and is safe now")
@@ -68,8 +70,23 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if err := validate(&r); err != nil {
 			return err
 		}
+		if err := checkImage(ctx, c, &r); err != nil {
+			return err
+		}
 		return newRunner(r, s, c).execute(ctx, s.Out)
 	})
+}
+
+// checkImage rejects an --image that would have no effect.
+func checkImage(ctx context.Context, c *kube.Cluster, r *state.Request) error {
+	if r.Image == "" {
+		return nil
+	}
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	if exists, err := c.GetIfExists(ctx, r.Namespace, r.Name, e); !exists || e.Spec.Image == r.Image {
+		return err
+	}
+	return fmt.Errorf("%s already exists with another image: omit --image, or change its spec.image", r.Object())
 }
 
 // parseSource returns the name in statefulset/NAME, with the kind in any of kubectl's spellings.

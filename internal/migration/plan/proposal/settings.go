@@ -35,6 +35,10 @@ func (p *Proposal) carrySettings(snap *state.Snapshot) error {
 	}
 	e.Namespace, e.Spec.FirstServerID = snap.Namespace, preflight.FirstServerID(s.Membership())
 	p.Ensemble = e
+	if snap.Image != "" {
+		e.Spec.Image = snap.Image
+		p.Notes = append(p.Notes, fmt.Sprintf("The image %s must contain ZooKeeper %s, the ensemble's spec.version.", snap.Image, e.Spec.Version))
+	}
 	for _, note := range notes {
 		// The notes about server lines assume the IDs that convert would choose.
 		if !strings.HasPrefix(note.Key, "server.") {
