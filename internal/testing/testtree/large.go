@@ -3,19 +3,26 @@ package testtree
 import (
 	"bufio"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 )
 
-// Large returns znodes below /large with 100 random bytes each. 30% of them, but at most 300,000, share one parent.
+// Large returns znodes below /large with 100 pseudorandom bytes each, which are the same at every call.
+// 30% of them, but at most 300,000, share one parent.
 func Large(count int) Tree {
 	wide := min(count*3/10, 300_000)
 	return Tree{Count: count, Znode: func(i int) (string, []byte) {
+		var seed [32]byte
+		binary.BigEndian.PutUint64(seed[:], uint64(i))
+		data := make([]byte, 100)
+		_, _ = rand.NewChaCha8(seed).Read(data) // never fails
 		if i < wide {
-			return fmt.Sprintf("/large/queue/item-%010d", i), Random(100)
+			return fmt.Sprintf("/large/queue/item-%010d", i), data
 		}
-		return fmt.Sprintf("/large/%d/blocks/%016x", i/1000, i), Random(100)
+		return fmt.Sprintf("/large/%d/blocks/%016x", i/1000, i), data
 	}}
 }
 
