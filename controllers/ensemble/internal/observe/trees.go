@@ -26,6 +26,8 @@ const (
 	// overrideGrace is how long a comparison can delay the user's choice of the data to keep. A comparison by
 	// checksums usually takes less, and shows which members must be repaired first.
 	overrideGrace = 30 * time.Second
+	// separateInterruption makes an election, and the members that rejoin after it, count as one interruption.
+	separateInterruption = 2 * time.Minute
 	// lastEqualPrecision keeps frequent comparisons from causing status updates.
 	lastEqualPrecision = time.Hour
 )
@@ -49,9 +51,7 @@ type treeCheck struct {
 	marked        map[string]string // by Pod name, the server process to which diverged refers
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
 	failed, slow  bool              // the latest comparison has had no verdict, or exceeded overrideGrace
-
-	interruptions     int // canceled runs since the last result
-	firstInterruption time.Time
+	interruptions int               // separate ones, since the last result
 
 	daily dailyCheck
 	// The status has copies of these, from which a restarted operator continues.
@@ -142,10 +142,10 @@ func (c *treeCheck) update(now treeScope) {
 
 // noteInterruption counts a comparison as failed if restarts or elections keep it from finishing.
 func (c *treeCheck) noteInterruption(run *treeRun) {
-	if c.interruptions++; c.interruptions == 1 {
-		c.firstInterruption = run.clock.Now()
+	if run.clock.Since(run.requested) < separateInterruption {
+		return
 	}
-	if c.interruptions >= treeAttempts && run.clock.Since(c.firstInterruption) > treeSilence {
+	if c.interruptions++; c.interruptions >= treeAttempts {
 		c.failed = true
 	}
 }

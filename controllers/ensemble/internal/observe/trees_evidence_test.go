@@ -131,17 +131,20 @@ func TestTrees_ADifferenceReopensAnOverriddenDispute(t *testing.T) {
 func TestTrees_AnOverrideEndsTheWaitIfRestartsInterruptEveryComparison(t *testing.T) {
 	t.Parallel()
 	// Members that return one after another from an election interrupt comparisons too.
-	for interval, want := range map[time.Duration]string{time.Second: "uncompared suspect", treeSilence / 2: "known"} {
+	for want, intervals := range map[string][]time.Duration{
+		"uncompared suspect": {0, time.Minute, 10 * time.Minute, time.Second, time.Minute},
+		"known":              {0, 10 * time.Minute, 3 * time.Minute, time.Hour},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			ob, got := comparingWith(endless), ""
 			defer ob.Forget("")
 			stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
-			for i := range treeAttempts + 2 {
-				got = verdict(t, ob, protected(0, 1, 2), stored, accepting("zk-0"), startedAfterElection(1, time.Duration(i)*time.Hour))
+			for i, interval := range intervals {
 				<-time.After(interval)
+				got = verdict(t, ob, protected(0, 1, 2), stored, accepting("zk-0"), startedAfterElection(1, time.Duration(i)*time.Hour))
 			}
 			if got != want {
-				t.Errorf("a restart every %s: got %q, want %q", interval, got, want)
+				t.Errorf("restarts after %s: got %q, want %q", intervals, got, want)
 			}
 		})
 	}
