@@ -145,6 +145,9 @@ func TestARecreationWaitsWhileItsPodWouldBeRefused(t *testing.T) {
 	h.Servers.SetAgent(3, &agent)
 	h.awaitPodRefused(e)
 	h.expectSamePods(before)
+	h.Operators[0].Faults.DryRunsTimeOut = true // only an answer ends a refusal
+	h.AfterTurns(func() { h.expectSamePods(before) })
+	h.Operators[0].Faults.DryRunsTimeOut = false
 	h.Invariants.Recreates = before["zk-2"].UID
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationSkipPodCheck, "true")

@@ -96,8 +96,22 @@ func pendingReplacements(snap *state.Snapshot, d plan.Decision) (replacements []
 	return replacements
 }
 
+// evictionRefusal is why evictions outside a rolling update wait.
+type evictionRefusal struct {
+	byGroup [2]error
+	since   time.Time
+}
+
+// note records the result of a check. If the API server has not answered, it returns the group's previous refusal.
+func (r *evictionRefusal) note(g plan.Group, answered bool, refusal error) error {
+	if answered {
+		r.byGroup[g] = refusal
+	}
+	return r.byGroup[g]
+}
+
 // checkRestarts tries the new Pods of the serving members that are to be evicted outside a rolling update. It reports whether
-// one is refused. The result is not cached, so a check without an answer blocks nothing.
+// one is refused.
 func (ob *Observer) checkRestarts(ctx context.Context, snap *state.Snapshot, d plan.Decision) bool {
 	evicts := slices.Contains([]plan.Reason{plan.ReplacingMember, plan.RestartingMember, plan.LoadingCredentials}, d.Reason)
 	if !evicts || snap.Admission.RestartsChecked || admission.IsSkipped(snap.Ensemble) {
@@ -107,24 +121,26 @@ func (ob *Observer) checkRestarts(ctx context.Context, snap *state.Snapshot, d p
 	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
 	defer cancel()
 	u := &snap.Facts.Update
+	record, known := ob.evictionRefusals.Get(snap.Ensemble.UID)
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		set := snap.StatefulSets()[m.Group].Live
 		if set == nil || !awaitsEviction(snap, m) {
 			continue
 		}
-		if _, refusal := admission.Check(ctx, ob.Client.Client, ob.Live, []admission.Replacement{admission.Recreate(m.LivePod, set)}); refusal != nil {
+		answered, refusal := admission.Check(ctx, ob.Client.Client, ob.Live, []admission.Replacement{admission.Recreate(m.LivePod, set)})
+		if refusal = record.note(m.Group, answered, refusal); refusal != nil {
 			snap.Admission.RestartRefusal, u.RestartRefused[m.Group] = refusal, u.RestartRefused[m.Group].With(m.Ordinal)
 		}
 	}
 	if snap.Admission.RestartRefusal == nil {
 		return false
 	}
-	if since, known := ob.refusedSince.Get(snap.Ensemble.UID); !known {
-		ob.refusedSince.Set(snap.Ensemble.UID, snap.Clock.Now())
-	} else if snap.Clock.Since(since) > refusalGrace {
-		u.RefusalLasts = true
+	if !known {
+		record.since = snap.Clock.Now()
 	}
+	ob.evictionRefusals.Set(snap.Ensemble.UID, record)
+	u.RefusalLasts = u.RefusalLasts || snap.Clock.Since(record.since) > refusalGrace
 	return true
 }
 

@@ -36,7 +36,7 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 				ob.compareDaily(ctx, snap)
 			}
 			if snap.Admission.RestartRefusal == nil {
-				ob.refusedSince.Delete(snap.Ensemble.UID)
+				ob.evictionRefusals.Delete(snap.Ensemble.UID)
 			}
 			ob.serverRestarts.record(snap, decision)
 			blockEvictions(snap, decision)

@@ -44,23 +44,23 @@ func (ob *Observer) kubernetesVersion() kube.Version {
 
 // Caches holds the state that the observe phase keeps between reconciles. Its zero value is ready to use.
 type Caches struct {
-	WriteChecks    writeChecks
-	followerChecks followerChecks
-	dryRuns        dryRuns
-	refusals       refusals
-	refusedSince   state.Cache[time.Time] // of evictions outside a rolling update
-	steps          steps
-	history        healthHistory
-	outages        outageTracker
-	idleness       idleTracker
-	serverRestarts serverRestarts
-	firstEndpoints firstEndpoints
-	configs        configMapCache
-	zooCfgs        zooCfgCache
-	polls          polls
-	deletions      state.Cache[map[int64]deletionReport] // by server ID
-	Comparisons    comparisons
-	Trees          treeChecks
+	WriteChecks      writeChecks
+	followerChecks   followerChecks
+	dryRuns          dryRuns
+	refusals         refusals
+	evictionRefusals state.Cache[evictionRefusal]
+	steps            steps
+	history          healthHistory
+	outages          outageTracker
+	idleness         idleTracker
+	serverRestarts   serverRestarts
+	firstEndpoints   firstEndpoints
+	configs          configMapCache
+	zooCfgs          zooCfgCache
+	polls            polls
+	deletions        state.Cache[map[int64]deletionReport] // by server ID
+	Comparisons      comparisons
+	Trees            treeChecks
 
 	// The entries of these caches expire.
 	zones          zoneCache
@@ -76,7 +76,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.followerChecks.Delete(ensemble)
 	c.dryRuns.Delete(ensemble)
 	c.refusals.Delete(ensemble)
-	c.refusedSince.Delete(ensemble)
+	c.evictionRefusals.Delete(ensemble)
 	c.steps.Delete(ensemble)
 	c.history.Delete(ensemble)
 	c.outages.Delete(ensemble)

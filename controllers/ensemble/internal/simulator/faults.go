@@ -36,6 +36,8 @@ type Faults struct {
 	// Rejects selects the writes that are permanently rejected.
 	Rejects func(Request) bool
 	DryRuns int
+	// DryRunsTimeOut imitates a slow webhook.
+	DryRunsTimeOut bool
 }
 
 // Request identifies a write request.
@@ -91,6 +93,9 @@ func (inv *Invariants) intercept(by *Operator, c client.WithWatch) client.Client
 	}
 	dryRun := func(a Request, do func() error) error {
 		f.DryRuns++
+		if f.DryRunsTimeOut {
+			return context.DeadlineExceeded
+		}
 		if f.Rejects != nil && f.Rejects(a) {
 			return a.Forbidden()
 		}
