@@ -97,7 +97,7 @@ func (x *Executor) tryAlias(ctx context.Context, snap *state.Snapshot) error {
 		return fmt.Errorf("%w. The cluster's DNS does not read EndpointSlices, as kube-dns on GKE does not, so the host names below service/%s would stop working. "+
 			"Use CoreDNS. Or change their clients to %s, set the operator's chart value hostAliases.enabled=false, and delete endpointslice/%s if it exists. %s",
 			err, snap.Saved.Headless, snap.NewAddress(), hostalias.SliceName(snap.Saved.Headless), skipAdvice)
-	case errors.Is(err, errNoAlias) && len(snap.Aliases) == 0: // nothing shows that aliases are enabled
+	case errors.Is(err, errNoAlias): // aliases are disabled, or the operator is from a release without trial aliases
 		x.Say("note: Host aliases were not tried: " + err.Error() + ".")
 	case err != nil:
 		return fmt.Errorf("a trial host alias could not be checked: %w. %s", err, skipAdvice)
