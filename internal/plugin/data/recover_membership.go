@@ -83,7 +83,7 @@ func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *ku
 
 // restoreInstead is the advice for unusable volumes. They may have the data of another ZooKeeper.
 func restoreInstead(target cli.Target, name string) string {
-	return "Keep the PVCs. To use a backup instead, restore it under another name: " + target.ZK("restore", name+"-restored")
+	return "Keep the PVCs. To use a backup instead, restore it under another name: " + target.ZK("restore", name+"-restored", "--copy=false")
 }
 
 // parseDisk reads the output of readScript.
