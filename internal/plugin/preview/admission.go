@@ -5,6 +5,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -27,8 +28,15 @@ func (s *clusterView) checkPods(ctx context.Context, c *kube.Cluster, o *plan.Ob
 		target := &kube.Cluster{Client: c.Client, Namespace: s.next.Namespace}
 		s.agentImage, s.serverRepository = cmp.Or(target.OperatorAgentImage(ctx), workload.OperatorName), target.ServerRepository(ctx)
 	}
-	switch _, err := admission.Check(ctx, c.Client, c.Client, s.podChanges(o, pods)); {
+	scaled, updated := s.podChanges(o, pods)
+	_, err := admission.Check(ctx, c.Client, c.Client, scaled)
+	f.scalingRefused = err != nil
+	if err == nil && len(updated) > 0 {
+		_, err = admission.Check(ctx, c.Client, c.Client, slices.Concat(scaled, updated))
+	}
+	switch {
 	case err == nil:
+	case isNew && strings.Contains(err.Error(), "error looking up service account"): // it has a warning, and may be applied with the ensemble
 	case isNew && policyDenial.MatchString(err.Error()):
 		f.Warnings = append(f.Warnings, "A policy refuses a trial Pod, whose images and user ID may differ from those that the operator chooses: "+err.Error())
 	default:
@@ -37,12 +45,11 @@ func (s *clusterView) checkPods(ctx context.Context, c *kube.Cluster, o *plan.Ob
 }
 
 // podChanges returns the Pods that are removed, added and replaced. Scaling precedes the update.
-func (s *clusterView) podChanges(o *plan.Observation, pods map[string]*corev1.Pod) []admission.Replacement {
+func (s *clusterView) podChanges(o *plan.Observation, pods map[string]*corev1.Pod) (scaled, updated []admission.Replacement) {
 	desired, err := s.build(s.next, s.config)
 	if err != nil {
-		return nil
+		return nil, nil
 	}
-	var scaled, updated []admission.Replacement
 	for g, set := range s.sets {
 		group := &o.Groups[g]
 		for ordinal := range max(group.Live, group.Desired) {
@@ -54,7 +61,7 @@ func (s *clusterView) podChanges(o *plan.Observation, pods map[string]*corev1.Po
 			r, err := admission.Add(name, desired[g], set)
 			switch r.Old = pods[name]; {
 			case err != nil:
-				return nil
+				return nil, nil
 			case r.Old != nil && group.Hold.Changes:
 				updated = append(updated, r)
 			case r.Old == nil && ordinal >= group.Live && !o.Update.Withheld: // a withheld template is not the one that it gets
@@ -62,12 +69,12 @@ func (s *clusterView) podChanges(o *plan.Observation, pods map[string]*corev1.Po
 			}
 		}
 	}
-	return append(scaled, updated...)
+	return scaled, updated
 }
 
 // endAtRefusal corrects a forecast in which the Pods of new members are refused, because the planner assumes that they start.
 func (f *forecast) endAtRefusal() {
-	if f.PodRefused == "" || f.FinalReason == string(plan.PodRefused) {
+	if f.PodRefused == "" || (f.FinalReason == string(plan.PodRefused) && !f.scalingRefused) {
 		return
 	}
 	f.FinalReason = string(plan.PodRefused)

@@ -40,6 +40,8 @@ type forecast struct {
 	Restarts string `json:"restarts,omitempty"`
 	// FinalReason is the reason of the Ready condition after the last step, or PodRefused.
 	FinalReason string `json:"ends"`
+
+	scalingRefused bool
 }
 
 // step is one step of the operator.
