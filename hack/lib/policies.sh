@@ -13,8 +13,10 @@ source "$LIB/engine.sh"
 
 use_engine || die "there is no cluster: make cluster"
 [[ $WAY == built ]] || exit 0
-router=$("$LIB/tool.sh" kube-router)
-"$LIB/tool.sh" ipset >/dev/null
+if [[ ${1:-} == @(prepare|on) ]]; then
+  router=$("$LIB/tool.sh" kube-router)
+  "$LIB/tool.sh" ipset >/dev/null
+fi
 
 # in_network NODE COMMAND... runs a command of this host in the network of a node.
 in_network() { nsenter --target "$("$ENGINE" inspect --format '{{.State.Pid}}' "$1")" --net "${@:2}"; }
@@ -24,16 +26,21 @@ enforces() { in_network "$1" iptables-save -t filter | grep KUBE-NWPLCY >/dev/nu
 start() {
   local api
   api=$(kubectl get node "$CONTROL_PLANE" --output 'jsonpath={.status.addresses[0].address}')
-  in_network "$1" setsid --fork "$router" --hostname-override="$1" --run-router=false --run-service-proxy=false \
-    --kubeconfig="$KUBECONFIG" --master="https://$api:6443" </dev/null &>"$CLUSTER_STATE/kube-router-$1.log"
+  # shellcheck disable=SC2016 # expanded by the inner shell
+  in_network "$1" setsid --fork sh -c 'echo $$ >"$0" && exec "$@"' "$CLUSTER_STATE/kube-router-$1.pid" \
+    "$router" "$KUBECONFIG" "https://$api:6443" "$1" </dev/null &>"$CLUSTER_STATE/kube-router-$1.log"
   retry 60 enforces "$1" || die "kube-router writes no rules, see $CLUSTER_STATE/kube-router-$1.log"
 }
 
 stop() {
-  local rules process="^$router --hostname-override=$1 "
-  ! pkill --full "$process" || pidwait --full "$process" || true
+  local rules session file=$CLUSTER_STATE/kube-router-$1.pid
+  [[ -f $file ]] || return 0
+  session=$(<"$file")
+  # The name guards against a reused ID. The session includes an iptables-restore that is still running.
+  ! pkill --pidfile "$file" --exact kube-router || pidwait --session "$session" || true
   rules=$(in_network "$1" iptables-save -t filter | grep -Ev 'KUBE-(ROUTER|NWPLCY|POD-FW)')
   in_network "$1" iptables-restore <<<"$rules"
+  rm "$file"
 }
 
 for node in "${WORKERS[@]}"; do

@@ -5,8 +5,8 @@
 #   hack/lib/tool.sh release|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
 #   hack/lib/tool.sh versitygw|weed|fake-gcs-server|azurite-blob
 #
-# Versions are those of go.tools.mod; fake-gcs-server, golangci-lint, goreleaser, govulncheck, helm, kube-router, promtool and
-# versitygw have a module each, for their dependencies conflict with everything. ginkgo is the one that the
+# Versions are those of go.tools.mod; the tools in hack/lib/tools
+# have a module each, for their dependencies conflict with everything. ginkgo is the one that the
 # project's own go.mod requires, for it must match the library. golangci-lint is
 # built with the linter of Kubernetes APIs as a plugin, by the command that comes
 # with the plugin.
@@ -76,9 +76,6 @@ govulncheck)
   tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" golang.org/x/vuln/cmd/govulncheck golang.org/x/vuln
   ;;
 helm) tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" helm.sh/helm/v4/cmd/helm helm.sh/helm/v4 ;;
-kube-router)
-  tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" github.com/cloudnativelabs/kube-router/v2{/cmd/kube-router,}
-  ;;
 prometheus | promtool)
   # Without the clients of thirty clouds in which Prometheus finds what to ask.
   GOFLAGS="$GOFLAGS -tags=remove_all_sd,enable_kubernetes_sd" tool "$name" "$LIB/tools/promtool" "$LIB/tools/promtool/go.mod" \
@@ -100,8 +97,8 @@ azurite-blob)
   keep "$folder" npm_install "$LIB/azurite"
   echo "$folder/node_modules/.bin/$name"
   ;;
-release)
-  # The project's own tool has no version. It runs on this machine, whatever GOARCH the image has.
+kube-router | release)
+  # The project's own commands have no version. They run on this machine, whatever GOARCH the image has.
   folder=$CACHE/tools/$name-$(key "$LIB/tools/$name"/{*.go,go.mod} <(go env GOVERSION))
   GOOS='' GOARCH='' keep "$folder" build "$LIB/tools/$name" go.mod . "$name"
   echo "$folder/$name"
