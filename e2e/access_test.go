@@ -4,9 +4,7 @@ package e2e
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -130,8 +128,7 @@ var _ = Describe("An ensemble created with required TLS and authentication", Ord
 	It("gets its certificate from cert-manager and supports kubectl zk shell", Label("cert-manager"), func(ctx SpecContext) {
 		company, plugin, name := zk.createCA(ctx), pluginFolder(), zk.Name+"-tls-issued"
 		kubectl := func(line string) string { return zk.kubectlWith(ctx, plugin, "", strings.Fields(line)...) }
-		kubectl("apply --server-side -f " + certificateCRD(ctx))
-		kubectl("wait --for=condition=Established crd/certificates.cert-manager.io")
+		must(zk.cluster.send(ctx, got(zk.podNamed(ctx, probePod)), reach.Authority, zk.startCertManager(ctx)))
 		must(zk.storeCertificate(ctx, got(company.Issue("alice", time.Hour)), company.PEM))
 		kubectl("create secret generic users --from-literal=bob=his")
 		must(zk.Create(ctx))
@@ -145,13 +142,6 @@ var _ = Describe("An ensemble created with required TLS and authentication", Ord
 		kubectl("create role certificates --verb=get,create,patch --resource=certificates.cert-manager.io")
 		kubectl("create rolebinding certificates --role=certificates --group=system:serviceaccounts:" + operatorNamespace)
 		kubectl("wait --for=create --timeout=1m certificate/" + name)
-
-		// The test is the issuer.
-		pair := got(company.Issue(zk.Name, time.Hour, strings.Fields(kubectl("get certificate "+name+" -o jsonpath={.spec.dnsNames[*]}"))...))
-		got(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Create(ctx, &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: kubectl("get certificate " + name + " -o jsonpath={.spec.secretName}")},
-			Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},
-		}, metav1.CreateOptions{}))
 		zk.AwaitHealthy(ctx, reloadTimeout)
 		zk.expectPlaintext(ctx, false)
 		Expect(kubectl("zk shell " + zk.Name + " --certificate-secret " + certificateSecret + " -- whoami")).To(ContainSubstring("x509: CN=alice"))
@@ -203,14 +193,4 @@ func (e *Ensemble) logIn(ctx context.Context, user, password string) error {
 		err = fmt.Errorf("it read: %s", out)
 	}
 	return err
-}
-
-// certificateCRD returns the path of cert-manager's Certificate CRD.
-func certificateCRD(ctx context.Context) string {
-	GinkgoHelper()
-	download := exec.CommandContext(ctx, "go", "mod", "download", "-json", "github.com/cert-manager/cert-manager@v1.21.2")
-	download.Dir = GinkgoT().TempDir() // keeps it out of go.mod
-	var module struct{ Dir string }
-	must(json.Unmarshal(got(download.Output()), &module))
-	return filepath.Join(module.Dir, "deploy/crds/cert-manager.io_certificates.yaml")
 }

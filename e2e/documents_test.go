@@ -13,10 +13,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
@@ -38,12 +36,13 @@ var _ = Describe("The example", Label("documents", "examples"), func() {
 		"private-registry.yaml": applyWithRegistry,
 		"production.yaml":       applyWithoutClass,
 	}
+	labels := map[string][]string{"encrypted.yaml": {"cert-manager"}}
 	for _, file := range got(os.ReadDir(filepath.Join(got(moduleRoot()), "docs", "examples"))) {
 		name := file.Name()
 		if filepath.Ext(name) != ".yaml" || slices.Contains(companions, name) {
 			continue
 		}
-		It(name+" works as documented", func(ctx SpecContext) {
+		It(name+" works as documented", Label(labels[name]...), func(ctx SpecContext) {
 			zk := &Ensemble{Name: "zk", Namespace: NewNamespace(ctx, "example"), cluster: cluster}
 			apply, ok := special[name]
 			if !ok {
@@ -64,20 +63,10 @@ func applyUntilReady(ctx context.Context, zk *Ensemble, manifest string) {
 	Expect(live.Status.Members).To(HaveEach(HaveField("Health", BeEquivalentTo("Serving"))))
 }
 
-// applyWithIssuer simulates cert-manager for the example's Certificate.
+// applyWithIssuer provides cert-manager and the Issuer that the example names.
 func applyWithIssuer(ctx context.Context, zk *Ensemble, manifest string) {
-	kubectl := func(input, line string) string { return zk.kubectlWith(ctx, "", input, strings.Fields(line)...) }
-	manifest = strings.ReplaceAll(manifest, ".default.svc", "."+zk.Namespace+".svc")
-	kubectl("", "apply --server-side -f "+certificateCRD(ctx))
-	kubectl("", "wait --for=condition=Established crd/certificates.cert-manager.io")
-	// The Secret comes first, or the members would wait a minute for the kubelet to mount it.
-	asked := strings.Fields(kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={..dnsNames[*]}"))
-	pair := got(got(certs.New("company")).Issue(zk.Name, 90*24*time.Hour, asked...))
-	got(cluster.Kube.CoreV1().Secrets(zk.Namespace).Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={.items[0].spec.secretName}")},
-		Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},
-	}, metav1.CreateOptions{}))
-	applyUntilReady(ctx, zk, manifest)
+	zk.startCertManager(ctx)
+	applyUntilReady(ctx, zk, zk.withOwnDNSNames(manifest))
 }
 
 // applyWithRegistry fills in the registry as a reader would. The nodes have that image, and pull nothing.

@@ -46,6 +46,9 @@ prepare() {
   if selects s3; then
     "$LIB/tool.sh" versitygw >/dev/null
   fi
+  if selects cert-manager; then
+    "$LIB/tool.sh" cert-manager >/dev/null
+  fi
   if selects network-policy; then
     "$LIB/policies.sh" prepare
   fi
