@@ -49,6 +49,9 @@ prepare() {
   if selects cert-manager; then
     "$LIB/tool.sh" cert-manager >/dev/null
   fi
+  if selects flux; then
+    "$LIB/tool.sh" flux-apply >/dev/null
+  fi
   if selects network-policy; then
     "$LIB/policies.sh" prepare
   fi

@@ -3,7 +3,7 @@
 #
 #   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
 #   hack/lib/tool.sh release|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
-#   hack/lib/tool.sh versitygw|weed|fake-gcs-server|azurite-blob|cert-manager
+#   hack/lib/tool.sh versitygw|weed|fake-gcs-server|azurite-blob|cert-manager|flux-apply
 #
 # Versions are those of go.tools.mod; the tools in hack/lib/tools
 # have a module each, for their dependencies conflict with everything. ginkgo is the one that the
@@ -97,7 +97,7 @@ azurite-blob)
   keep "$folder" npm_install "$LIB/azurite"
   echo "$folder/node_modules/.bin/$name"
   ;;
-cert-manager | kube-router | release)
+cert-manager | flux-apply | kube-router | release)
   # The project's own commands have no version. They run on this machine, whatever GOARCH the image has.
   folder=$CACHE/tools/$name-$(key "$LIB/tools/$name"/{*.go,go.mod} <(go env GOVERSION))
   GOOS='' GOARCH='' keep "$folder" build "$LIB/tools/$name" go.mod . "$name"
@@ -110,5 +110,5 @@ qemu-aarch64) debian_tool "$name" qemu-user ;;
 krb5kdc) debian_tool "$name" krb5-kdc ;;
 kadmin.local) debian_tool "$name" krb5-admin-server ;;
 ipset | shellcheck) debian_tool "$name" "$name" ;;
-*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|release|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local|versitygw|weed|fake-gcs-server|azurite-blob|cert-manager" ;;
+*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|release|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local|versitygw|weed|fake-gcs-server|azurite-blob|cert-manager|flux-apply" ;;
 esac
