@@ -34,7 +34,7 @@ var _ = SynchronizedBeforeSuite(func(ctx SpecContext) []byte {
 
 func pluginBeside(probe string) string { return filepath.Join(filepath.Dir(probe), "kubectl-zk") }
 
-// gate marks the specs that make test runs for every change.
+// gate marks the specs that make test runs for every change, with NetworkPolicies enforced.
 var gate = Label("gate")
 
 // calm bounds the time without an acknowledged write in a change that must not

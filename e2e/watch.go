@@ -154,6 +154,9 @@ func (e *Ensemble) settle(ctx ginkgo.SpecContext) {
 	}
 	e.AwaitHealthy(ctx, healTimeout)
 	must(e.audit(ctx))
+	if policiesEnforced() {
+		e.expectPolicyEnforced(ctx)
+	}
 }
 
 // Retire ends the watch in the middle of the last spec of a container, after

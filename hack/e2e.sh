@@ -68,6 +68,19 @@ list_failures() {
     "[\(.LeafNodeType)] \(.LeafNodeText): \((., .AdditionalFailures[]?).Failure.Message[:600] | gsub("\\s+"; " "))"' "$1"
 }
 
+# choose_policies enforces NetworkPolicies if only specs of the gate run. Other specs switch enforcement
+# themselves or need it off, and a run that was killed may have left it on.
+choose_policies() {
+  if selects '!gate'; then
+    "$LIB/policies.sh" off
+    return
+  fi
+  log "enforcing NetworkPolicies"
+  trap 'rm -f "$suite"; "$LIB/policies.sh" off' EXIT
+  "$LIB/policies.sh" on
+  export E2E_POLICIES_ENFORCED=1
+}
+
 run_specs() {
   local output ginkgo procs skipped report=e2e${shard:+-$shard}
   suite=e2e/e2e.test # Ginkgo runs a suite in the folder of its binary.
@@ -86,6 +99,7 @@ $output"
   "$LIB/operator.sh"
   use_engine
   prepare
+  choose_policies
   ginkgo=$("$LIB/tool.sh" ginkgo)
   find_kubectl
   PATH=$(dirname "$KUBECTL"):$PATH
