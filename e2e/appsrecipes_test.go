@@ -22,6 +22,7 @@ var (
 	patroniCluster    = Program{"patroni", "4.1.5"}
 	hbaseCluster      = Program{"hbase", "2.6.4-hadoop3"}
 	bookKeeperCluster = Program{"bookkeeper", "4.18.2"}
+	hdfsCluster       = Program{"hdfs", "3.5.0"}
 )
 
 var _ = Describe("Patroni with its recipe", Ordered, Serial, Label("apps", "patroni"), func() {
@@ -77,6 +78,18 @@ var _ = Describe("BookKeeper with its recipe, TLS and SASL", Ordered, Serial, La
 			Expect(zk.GetZnode(ctx, zk.Leader(), path)).Error().To(MatchError(ContainSubstring("not authenticated")), "another identity reads %s", path)
 		}
 		return bookKeeper
+	})
+})
+
+var _ = Describe("HDFS with its recipe", Ordered, Serial, Label("apps", "hdfs"), func() {
+	zk := Running("zk", StorageClass("shared"))
+	site := "<configuration>" + got(codeBlock(recipesPage, "HDFS", "xml")) + "</configuration>"
+
+	itFailsOverOnlyOnRequest(zk, func(ctx context.Context) *Application {
+		hdfs := zk.startRecipe(ctx, hdfsCluster, map[string]string{"hdfs-site.xml": site})
+		Expect(askDriver[int](ctx, hdfs, "session-timeout")).To(Equal(30000), "the negotiated session timeout")
+		Expect(hdfs.State(ctx)).To(HaveField("Sessions", HaveLen(2)), "one session for each failover controller")
+		return hdfs
 	})
 })
 

@@ -2,11 +2,11 @@
 # Prints the path of a tar archive with one application of e2e/apps, its libraries
 # and its driver. The archive is built when it is missing.
 #
-#   hack/lib/apps.sh bookkeeper|curator|hbase|kafka|kazoo|patroni|solr VERSION
+#   hack/lib/apps.sh bookkeeper|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-usage="usage: hack/lib/apps.sh bookkeeper|curator|hbase|kafka|kazoo|patroni|solr VERSION"
+usage="usage: hack/lib/apps.sh bookkeeper|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION"
 name=${1:?$usage} version=${2:?$usage}
 apps=$ROOT/e2e/apps
 
@@ -67,7 +67,7 @@ pack() {
 
 dependencies=("$apps/pom.xml")
 case $name in
-bookkeeper | curator | hbase | kafka | solr) fetch=fetch_jars ;;
+bookkeeper | curator | hbase | hdfs | kafka | solr) fetch=fetch_jars ;;
 kazoo) fetch=fetch_wheel ;;
 patroni) fetch=fetch_patroni dependencies=("$apps"/patroni/*.txt) ;;
 *) die "$usage" ;;
