@@ -111,7 +111,7 @@ func (e *Ensemble) applicationPod(ctx context.Context, name string, program Prog
 	}}}
 	container.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("150m")
 	container.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("768Mi")
-	if program.Name == "kazoo" || program.Name == "patroni" {
+	if program.Name == "clickhouse" || program.Name == "kazoo" || program.Name == "patroni" {
 		// PostgreSQL needs a user with a passwd entry, and a PID 1 that reaps it after it exits.
 		pod.Spec.SecurityContext.RunAsUser, pod.Spec.ShareProcessNamespace = new(nobodyUID), new(true)
 		container.Image = strings.TrimSpace(got(script(ctx, "lib/python-image.sh", nil)))

@@ -23,6 +23,7 @@ var (
 	hbaseCluster      = Program{"hbase", "2.6.4-hadoop3"}
 	bookKeeperCluster = Program{"bookkeeper", "4.18.2"}
 	hdfsCluster       = Program{"hdfs", "3.5.0"}
+	clickHouseCluster = Program{"clickhouse", "18.16.1"}
 )
 
 var _ = Describe("Patroni with its recipe", Ordered, Serial, Label("apps", "patroni"), func() {
@@ -91,6 +92,35 @@ var _ = Describe("HDFS with its recipe", Ordered, Serial, Label("apps", "hdfs"),
 		Expect(hdfs.State(ctx)).To(HaveField("Sessions", HaveLen(2)), "one session for each failover controller")
 		return hdfs
 	})
+})
+
+var _ = Describe("ClickHouse with its recipe and profile", Ordered, Serial, Label("apps", "clickhouse"), func() {
+	zk := Running("zk", StorageClass("shared"), func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Profile = v1alpha1.ProfileClickHouse })
+	settings := got(codeBlock(recipesPage, "ClickHouse", "xml"))
+	var clickHouse *Application
+
+	BeforeAll(func(ctx SpecContext) {
+		clickHouse = zk.startRecipe(ctx, clickHouseCluster, map[string]string{"zookeeper.xml": settings})
+	}, NodeTimeout(15*time.Minute))
+
+	// ClickHouse replaces its session after every lost connection, and has a state only while both replicas are writable.
+	expectRecovery := func(ctx context.Context, disrupt func()) {
+		GinkgoHelper()
+		before := clickHouse.awaitState(ctx).Sessions
+		Expect(before).To(HaveExactElements(Not(BeZero()), Not(BeZero())), "one session for each replica")
+		disrupt()
+		Expect(clickHouse.awaitState(ctx).Sessions).To(HaveEach(Not(BeElementOf(before))), "the new sessions")
+		clickHouse.AwaitWrite(ctx)
+		must(clickHouse.Audit(ctx))
+	}
+
+	It("has all records on both replicas after a rolling update", func(ctx SpecContext) {
+		expectRecovery(ctx, func() { zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) }) })
+	}, NodeTimeout(2*rollTimeout))
+
+	It("has all records on both replicas after a drain of the leader's node", func(ctx SpecContext) {
+		expectRecovery(ctx, func() { zk.drainLeaderNode(ctx) })
+	}, NodeTimeout(8*time.Minute))
 })
 
 // itFailsOverOnlyOnRequest declares the specs for an application with a holder and a contender.

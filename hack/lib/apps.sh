@@ -2,11 +2,13 @@
 # Prints the path of a tar archive with one application of e2e/apps, its libraries
 # and its driver. The archive is built when it is missing.
 #
-#   hack/lib/apps.sh bookkeeper|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION
+#   hack/lib/apps.sh bookkeeper|clickhouse|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=hack/lib/engine.sh
+source "$LIB/engine.sh"
 
-usage="usage: hack/lib/apps.sh bookkeeper|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION"
+usage="usage: hack/lib/apps.sh bookkeeper|clickhouse|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION"
 name=${1:?$usage} version=${2:?$usage}
 apps=$ROOT/e2e/apps
 
@@ -48,6 +50,18 @@ fetch_patroni() {
   rm -r "$1/env"
 }
 
+# Without root on Debian 12, a container fetches the packages.
+fetch_clickhouse() {
+  local container=()
+  if ((EUID != 0)) || ! grep -qx VERSION_CODENAME=bookworm /etc/os-release; then
+    use_engine || die "there is no cluster: make cluster"
+    container=("$ENGINE" run --rm docker.io/library/debian:12-slim)
+  fi
+  log "fetching $name $version from Debian"
+  "${container[@]}" bash -c "$(<"$LIB/clickhouse.sh")" clickhouse.sh "$version" | tar --extract --directory "$1" ||
+    die "apt-get could not fetch $name $version"
+}
+
 pack() {
   local files=$1/files
   cp -r "$apps/$name" "$files"
@@ -68,6 +82,7 @@ pack() {
 dependencies=("$apps/pom.xml")
 case $name in
 bookkeeper | curator | hbase | hdfs | kafka | solr) fetch=fetch_jars ;;
+clickhouse) fetch=fetch_clickhouse dependencies=("$LIB/clickhouse.sh") ;;
 kazoo) fetch=fetch_wheel ;;
 patroni) fetch=fetch_patroni dependencies=("$apps"/patroni/*.txt) ;;
 *) die "$usage" ;;
@@ -75,6 +90,6 @@ esac
 libraries=$CACHE/apps/$name-$version-lib-$(key "${dependencies[@]}")
 keep "$libraries" "$fetch"
 mapfile -t sources < <(find "$apps/driver" "$apps/$name" -type f | sort)
-folder=$CACHE/apps/$name-$version-$(key "$LIB/apps.sh" "$apps/pom.xml" "${sources[@]}")
+folder=$CACHE/apps/$name-$version-$(key "$LIB/apps.sh" "${dependencies[@]}" "${sources[@]}")
 keep "$folder" pack
 echo "$folder/app.tar"

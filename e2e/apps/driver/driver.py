@@ -8,7 +8,7 @@ import threading
 import time
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Protocol, TypedDict
+from typing import Protocol, TypedDict, runtime_checkable
 
 PORT = 8000
 WRITE_INTERVAL_SECONDS = 0.5
@@ -38,6 +38,11 @@ class Application(Protocol):
 
     def read(self) -> set[int]: ...
 
+
+@runtime_checkable
+class Election(Protocol):
+    """An application with a holder and a contender."""
+
     def resign(self) -> bool: ...
 
 
@@ -59,7 +64,8 @@ class Driver:
     def run(self) -> None:
         """Serves and writes until the process ends."""
         app = self.application
-        serve({"/state": app.state, "/progress": self.progress, "/audit": self.audit, "/resign": app.resign})
+        election = {"/resign": app.resign} if isinstance(app, Election) else {}
+        serve({"/state": app.state, "/progress": self.progress, "/audit": self.audit, **election})
         for record in itertools.count(1):
             try:
                 app.write(record)
