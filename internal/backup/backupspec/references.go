@@ -32,7 +32,7 @@ const (
 	configMap = "ConfigMap"
 	keyPair   = "tls.crt, tls.key"
 
-	pullSecrets = "pod.imagePullSecrets"
+	pullSecrets = "pod.imagePullSecrets" //nolint:gosec // The name of a field.
 )
 
 // References returns the objects that must be recreated for a spec.
