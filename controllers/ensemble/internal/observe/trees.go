@@ -51,7 +51,9 @@ type treeCheck struct {
 	marked        map[string]string // by Pod name, the server process to which diverged refers
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
 	failed, slow  bool              // the latest comparison has had no verdict, or exceeded overrideGrace
-	interruptions int               // separate ones, since the last result
+
+	interruptions    int       // separate ones, since the last result
+	interruptedSince time.Time // the start of the runs whose interruption is not counted yet
 
 	daily dailyCheck
 	// The status has copies of these, from which a restarted operator continues.
@@ -142,9 +144,13 @@ func (c *treeCheck) update(now treeScope) {
 
 // noteInterruption counts a comparison as failed if restarts or elections keep it from finishing.
 func (c *treeCheck) noteInterruption(run *treeRun) {
-	if run.clock.Since(run.requested) < separateInterruption {
+	if c.interruptedSince.IsZero() {
+		c.interruptedSince = run.requested
+	}
+	if run.clock.Since(c.interruptedSince) < separateInterruption {
 		return
 	}
+	c.interruptedSince = time.Time{}
 	if c.interruptions++; c.interruptions >= treeAttempts {
 		c.failed = true
 	}
@@ -162,7 +168,7 @@ func (c *treeCheck) collect() {
 		c.keepPartialEvidence(c.running)
 	}
 	if c.errors == 0 || c.errors >= treeAttempts || errors.Is(c.running.err, errNoProgress) {
-		c.last, c.interruptions = c.running, 0
+		c.last, c.interruptions, c.interruptedSince = c.running, 0, time.Time{}
 		c.failed, c.slow = !c.last.equal() && !c.last.differs(), c.last.ended.Sub(c.last.requested) > overrideGrace
 	}
 	c.running = nil

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -131,20 +132,24 @@ func TestTrees_ADifferenceReopensAnOverriddenDispute(t *testing.T) {
 func TestTrees_AnOverrideEndsTheWaitIfRestartsInterruptEveryComparison(t *testing.T) {
 	t.Parallel()
 	// Members that return one after another from an election interrupt comparisons too.
-	for want, intervals := range map[string][]time.Duration{
-		"uncompared suspect": {0, time.Minute, 10 * time.Minute, time.Second, time.Minute},
-		"known":              {0, 10 * time.Minute, 3 * time.Minute, time.Hour},
+	for _, c := range []struct {
+		want      string
+		intervals []time.Duration
+	}{
+		{"uncompared suspect", []time.Duration{0, time.Minute, 10 * time.Minute, time.Second, time.Minute}},
+		{"known", []time.Duration{0, 10 * time.Minute, 3 * time.Minute, time.Hour}},
+		{"known", slices.Repeat([]time.Duration{90 * time.Second}, 7)},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ob, got := comparingWith(endless), ""
 			defer ob.Forget("")
 			stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
-			for i, interval := range intervals {
+			for i, interval := range c.intervals {
 				<-time.After(interval)
 				got = verdict(t, ob, protected(0, 1, 2), stored, accepting("zk-0"), startedAfterElection(1, time.Duration(i)*time.Hour))
 			}
-			if got != want {
-				t.Errorf("restarts after %s: got %q, want %q", intervals, got, want)
+			if got != c.want {
+				t.Errorf("restarts after %s: got %q, want %q", c.intervals, got, c.want)
 			}
 		})
 	}
