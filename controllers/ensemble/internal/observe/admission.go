@@ -144,6 +144,14 @@ func (ob *Observer) checkRestarts(ctx context.Context, snap *state.Snapshot, d p
 	return true
 }
 
+// expireEvictionRefusal forgets a refusal once a check has passed, or no step is left. A wait for something else keeps it.
+func (ob *Observer) expireEvictionRefusal(snap *state.Snapshot, d plan.Decision) {
+	passed := snap.Admission.RestartsChecked && snap.Admission.RestartRefusal == nil
+	if passed || d.Action == plan.Done {
+		ob.evictionRefusals.Delete(snap.Ensemble.UID)
+	}
+}
+
 // awaitsEviction reports whether a serving member is to get new volumes, or a new Pod of the same revision.
 func awaitsEviction(snap *state.Snapshot, m *state.Member) bool {
 	r := snap.Facts.Replacement

@@ -35,9 +35,7 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 			} else if dailyComparisonDue(snap, decision) {
 				ob.compareDaily(ctx, snap)
 			}
-			if snap.Admission.RestartRefusal == nil {
-				ob.evictionRefusals.Delete(snap.Ensemble.UID)
-			}
+			ob.expireEvictionRefusal(snap, decision)
 			ob.serverRestarts.record(snap, decision)
 			blockEvictions(snap, decision)
 			return decision
