@@ -317,7 +317,10 @@ up() {
 
 # remove takes away whatever is left of a cluster, also what kind cannot.
 remove() {
-  local containers volumes
+  local containers volumes file
+  for file in "$CLUSTER_STATE"/kube-router-*.pid; do
+    [[ ! -f $file ]] || pkill --pidfile "$file" --exact kube-router || true
+  done
   mapfile -t containers < <("$ENGINE" ps --all --quiet --filter "label=io.x-k8s.kind.cluster=$CLUSTER")
   if ((${#containers[@]})); then
     log "removing the containers of the cluster $CLUSTER"

@@ -21,7 +21,8 @@ fi
 # in_network NODE COMMAND... runs a command of this host in the network of a node.
 in_network() { nsenter --target "$("$ENGINE" inspect --format '{{.State.Pid}}' "$1")" --net "${@:2}"; }
 
-enforces() { in_network "$1" iptables-save -t filter | grep KUBE-NWPLCY >/dev/null; }
+# kube-router creates its chains at once, but jumps to this one only after it has applied the policies.
+enforces() { in_network "$1" iptables-save -t filter | grep -e '-j KUBE-NWPLCY-TAIL' >/dev/null; }
 
 start() {
   local api
