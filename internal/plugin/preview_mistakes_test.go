@@ -2,10 +2,12 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 )
@@ -81,6 +83,25 @@ func TestPlan_AddsNewMembersToAQuota(t *testing.T) {
 	d.Client = hasPodQuota{d.Client}
 	d.planSpec("replicas: 5").expect(t, exitOK, "matches the spec")
 	d.planSpec("replicas: 7").expect(t, exitFindings, "zk-5 would bring pods to 6", "Then: PodRefused")
+	if got := d.planSpec("replicas: 7, jvm: {heapMiB: 300}"); got.code != exitFindings || strings.Contains(got.out, "PromotingMembers") {
+		t.Errorf("the forecast continues after a refused scale-up: %+v", got)
+	}
 	d.planSpec("observers: {replicas: 3}").expect(t, exitFindings, "zk-observers-2 would bring")
 	d.planSpec("replicas: 1, observers: {replicas: 3}").expect(t, exitOK, "matches the spec")
+}
+
+// lacksServiceAccount answers as the admission plugin ServiceAccount does, which the test's API server lacks.
+type lacksServiceAccount struct{ client.Client }
+
+func (c lacksServiceAccount) Create(ctx context.Context, o client.Object, options ...client.CreateOption) error {
+	if _, is := o.(*corev1.Pod); is {
+		return apierrors.NewForbidden(corev1.Resource("pods"), o.GetName(), errors.New("error looking up service account default/own"))
+	}
+	return c.Client.Create(ctx, o, options...)
+}
+
+func TestPlan_OnlyWarnsOfANewEnsemblesServiceAccount(t *testing.T) {
+	d := newFixture(t)
+	d.Client = lacksServiceAccount{d.Client}
+	d.planSpec("pod: {serviceAccountName: own}").expect(t, exitOK, "ServiceAccount own does not exist")
 }
