@@ -46,7 +46,7 @@ func connect(ctx context.Context, e *loopback.Ensemble, each int, securePort str
 	}
 	var clients []*client
 	for _, s := range e.Servers {
-		conn, _, err := open(ctx, s.Addr)
+		conn, _, err := open(ctx, s.ClientAddr())
 		if err != nil {
 			return nil, err
 		}
@@ -114,8 +114,12 @@ func scrape(ctx context.Context, e *loopback.Ensemble) {
 }
 
 func metricsOf(ctx context.Context, s *loopback.Server) (int64, error) {
+	host, _, err := net.SplitHostPort(s.ClientAddr())
+	if err != nil {
+		return 0, err
+	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet,
-		fmt.Sprintf("http://%s:%d/metrics", s.Host, metricsPort), nil)
+		fmt.Sprintf("http://%s:%d/metrics", host, metricsPort), nil)
 	if err != nil {
 		return 0, err
 	}

@@ -68,11 +68,11 @@ func reconnect(ctx context.Context, e *loopback.Ensemble, clients int, securePor
 		return s, err
 	}
 	followers := slices.DeleteFunc(slices.Clone(e.Servers), func(s *loopback.Server) bool { return s.ID == states.Leader() })
-	sessions, err := abandon(ctx, followers[0].Addr, clients)
+	sessions, err := abandon(ctx, followers[0].ClientAddr(), clients)
 	if err != nil {
 		return s, err
 	}
-	addr, dial := followers[1].Addr, new(net.Dialer).DialContext
+	addr, dial := followers[1].ClientAddr(), new(net.Dialer).DialContext
 	if securePort != "" {
 		host, _, _ := net.SplitHostPort(addr)
 		addr, dial = net.JoinHostPort(host, securePort), (&tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true}}).DialContext

@@ -41,7 +41,7 @@ func grow(ctx context.Context, e *loopback.Ensemble, megabytes int) (int64, erro
 	log.Printf("building a tree of %d MB", megabytes)
 	sessions := make([]*zk.Conn, 8)
 	for i := range sessions {
-		conn, done, err := session.Connect(ctx, e.Servers[i%len(e.Servers)].Addr)
+		conn, done, err := session.Connect(ctx, e.Servers[i%len(e.Servers)].ClientAddr())
 		if err != nil {
 			return 0, err
 		}
@@ -183,7 +183,7 @@ func (b *bench) afterNextWrite(ctx context.Context) (seen load.Reading, err erro
 
 // stop kills the leader and returns the new one. The old leader restarts only after
 // the election, because a new Pod would take longer than that.
-func (b *bench) stop(ctx context.Context, leader *loopback.Server, _ uint64) (int, error) {
+func (b *bench) stop(ctx context.Context, leader *loopback.Server, _ uint64) (int64, error) {
 	leader.Kill()
 	all, err := b.ensemble.Await(ctx, loopback.Patience, func(all loopback.States) bool {
 		other := all.Leader()
@@ -199,7 +199,7 @@ func (b *bench) stop(ctx context.Context, leader *loopback.Server, _ uint64) (in
 // with its vote. Then it can be restarted as a follower. If the
 // others do not reach the designated leader, there is an election, which the
 // old leader may win.
-func (b *bench) handover(ctx context.Context, leader *loopback.Server, epoch uint64) (int, error) {
+func (b *bench) handover(ctx context.Context, leader *loopback.Server, epoch uint64) (int64, error) {
 	if err := b.changeQuorumPort(ctx, leader); err != nil {
 		return 0, fmt.Errorf("change the quorum port of server %d: %w", leader.ID, err)
 	}
@@ -222,7 +222,7 @@ const handoverPort = 2889
 
 // changeQuorumPort sends the reconfig to the leader. A lost response is not an error, because the caller checks the result.
 func (b *bench) changeQuorumPort(ctx context.Context, leader *loopback.Server) error {
-	conn, done, err := session.Connect(ctx, leader.Addr)
+	conn, done, err := session.Connect(ctx, leader.ClientAddr())
 	if err != nil {
 		return err
 	}
@@ -238,17 +238,16 @@ func (b *bench) changeQuorumPort(ctx context.Context, leader *loopback.Server) e
 	if err != nil {
 		return err
 	}
-	listed, ok := membership.Server(int64(leader.ID))
+	listed, ok := membership.Server(leader.ID)
 	if !ok {
 		return errors.New("it is not listed")
 	}
-	changed := leader.Peer
-	changed.Ports.Quorum += handoverPort - listed.Addresses[0].QuorumPort
-	_, err = conn.IncrementalReconfig([]string{changed.Line()}, nil, int64(membership.Version))
+	port := loopback.QuorumPort + handoverPort - listed.Addresses[0].QuorumPort
+	_, err = conn.IncrementalReconfig([]string{leader.Line(port).String()}, nil, int64(membership.Version))
 	if errors.Is(err, zk.ErrConnectionClosed) {
 		log.Print("the answer is lost")
 		return nil
 	}
-	log.Print("port " + strconv.Itoa(changed.Ports.Quorum) + " is committed")
+	log.Print("port " + strconv.Itoa(port) + " is committed")
 	return err
 }

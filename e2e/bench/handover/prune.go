@@ -18,7 +18,7 @@ const keepSnapshots = 3
 // prune removes the snapshots that autopurge would remove, and the transaction
 // logs that only those need.
 func prune(s *loopback.Server) error {
-	folder := s.Files()
+	folder := filepath.Join(s.Data(), "version-2")
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		return err

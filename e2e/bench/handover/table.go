@@ -15,7 +15,7 @@ type run struct {
 	pair int
 	way  way
 	// The leaders at the start, before the restart and at the end. moved equals from if a handover failed.
-	from, moved, to int
+	from, moved, to int64
 	// changes counts the leader changes, and elections those for which a
 	// server that was not restarted had to look for a leader.
 	changes, elections int

@@ -36,7 +36,7 @@ func (w *writer) path() string { return fmt.Sprintf("/writer-%d", w.server.ID) }
 func startWriters(ctx context.Context, e *loopback.Ensemble, m *load.Meter) ([]*writer, error) {
 	var writers []*writer
 	for _, s := range e.Servers {
-		conn, _, err := session.Connect(ctx, s.Addr)
+		conn, _, err := session.Connect(ctx, s.ClientAddr())
 		if err != nil {
 			return nil, err
 		}
@@ -83,7 +83,7 @@ func (w *writer) write(ctx context.Context) {
 func check(ctx context.Context, e *loopback.Ensemble, writers []*writer) error {
 	var errs []error
 	for _, s := range e.Servers {
-		conn, done, err := session.Connect(ctx, s.Addr)
+		conn, done, err := session.Connect(ctx, s.ClientAddr())
 		if err != nil {
 			return err
 		}

@@ -21,6 +21,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
+// QuorumPort is the quorum port of every server at first.
+const QuorumPort = 2888
+
 const (
 	voters = 3
 	// Patience is the timeout for steps that always complete unless something has failed.
@@ -49,8 +52,9 @@ type Ensemble struct {
 
 // Server is a server's directory and its current JVM.
 type Server struct {
-	zkserver.Peer
+	ID int64
 
+	peer    zkserver.Peer
 	process *zkserver.Process
 }
 
@@ -68,16 +72,39 @@ func New(o Options) (*Ensemble, error) {
 		return nil, err
 	}
 	e := &Ensemble{options: o, folder: folder, Password: rand.Text()}
+	var peers []*zkserver.Peer
 	for id := 1; id <= voters; id++ {
-		e.Servers = append(e.Servers, &Server{Peer: subnet.Peer(id, filepath.Join(folder, strconv.Itoa(id)))})
+		s := &Server{ID: int64(id), peer: subnet.Peer(id, filepath.Join(folder, strconv.Itoa(id)))}
+		e.Servers, peers = append(e.Servers, s), append(peers, &s.peer)
 	}
 	for _, s := range e.Servers {
+		s.peer.ServerList = zkserver.ServerList(peers...)
 		if err := e.prepare(s); err != nil {
 			return nil, err
 		}
 	}
 	return e, nil
 }
+
+// FreeAddresses returns the first three octets of unused loopback addresses.
+func FreeAddresses() (string, error) {
+	subnet, err := zkserver.FreeSubnet()
+	return string(subnet), err
+}
+
+// Line is a server's line in the server list.
+func (s *Server) Line(quorumPort int) zkconfig.Server {
+	return zkconfig.Server{
+		ID: s.ID, Role: zkconfig.Participant, ClientHost: s.peer.Host, ClientPort: s.peer.Ports.Client,
+		Addresses: []zkconfig.Address{{Host: s.peer.Host, QuorumPort: quorumPort, ElectionPort: s.peer.Ports.Election}},
+	}
+}
+
+// ClientAddr is where the server serves clients.
+func (s *Server) ClientAddr() string { return s.peer.Addr }
+
+// Data is the server's data directory.
+func (s *Server) Data() string { return s.peer.DataDir() }
 
 // prepare writes what the agent of a new member would write, with the marker
 // that lets a blank disk vote in the formation of the ensemble.
@@ -90,11 +117,11 @@ func (e *Ensemble) prepare(s *Server) error {
 	}
 	for i, p := range properties {
 		if p.Key == "metricsProvider.httpHost" || p.Key == "secureClientPortAddress" { // unlike Pods, the servers share 127.0.0.1
-			properties[i].Value = s.Host
+			properties[i].Value = s.peer.Host
 		}
 	}
-	s.Config, s.ServerList = properties.Render(), zkserver.ServerList(e.Servers...)
-	return errors.Join(s.Configure(), os.WriteFile(filepath.Join(s.DataDir(), "initialize"), nil, 0o600))
+	s.peer.Config = properties.Render()
+	return errors.Join(s.peer.Configure(), os.WriteFile(filepath.Join(s.Data(), "initialize"), nil, 0o600))
 }
 
 // Start starts the server's JVM with the flags that the operator sets, and the
@@ -105,12 +132,15 @@ func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 		return err
 	}
 	jvm.Java = e.options.Java
-	s.process, err = zkserver.StartLogged(jvm.Command(ctx, s.Dir), filepath.Join(s.Dir, "server.log"))
+	s.process, err = zkserver.StartLogged(jvm.Command(ctx, s.peer.Dir), filepath.Join(s.peer.Dir, "server.log"))
 	return err
 }
 
 // Collector is what a new member has in a container of which the heap is 60 %.
-func (e *Ensemble) Collector() string { return zkserver.Collector(e.options.HeapMiB) }
+func (e *Ensemble) Collector() string { return Collector(e.options.HeapMiB) }
+
+// Collector is [Ensemble.Collector] for any heap.
+func Collector(heapMiB int) string { return zkserver.Collector(heapMiB) }
 
 // StartAll returns when all servers vote and serve in sync.
 func (e *Ensemble) StartAll(ctx context.Context) error {
@@ -142,17 +172,17 @@ func (e *Ensemble) Remove() error {
 	}
 	var errs []error
 	for _, s := range e.Servers {
-		errs = append(errs, os.RemoveAll(s.DataDir()))
+		errs = append(errs, os.RemoveAll(s.Data()))
 	}
 	return errors.Join(errs...)
 }
 
 // Server is the server of an id.
-func (e *Ensemble) Server(id int) *Server { return e.Servers[id-1] }
+func (e *Ensemble) Server(id int64) *Server { return e.Servers[id-1] }
 
 // Epoch returns the leader's epoch.
-func (e *Ensemble) Epoch(ctx context.Context, leader int) (uint64, error) {
-	answer, err := fourletter.Ask(ctx, fourletter.Timeout, e.Server(leader).Addr, "srvr")
+func (e *Ensemble) Epoch(ctx context.Context, leader int64) (uint64, error) {
+	answer, err := fourletter.Ask(ctx, fourletter.Timeout, e.Server(leader).ClientAddr(), "srvr")
 	if err != nil {
 		return 0, err
 	}
