@@ -148,8 +148,8 @@ func acceptInstructions(snap *state.Snapshot) string {
 	if result := snap.Data.Result; result != nil {
 		candidates = labelled("; no compared znode is missing on ", strings.Join(result.Complete, ", "))
 	}
-	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with kubectl zk backup --member. Then, to continue with one voter's data "+
-		"and lose what it lacks or does not list: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
+	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with kubectl zk backup %[1]s -n %[2]s --member POD. "+
+		"Then, to continue with one voter's data and lose what it lacks or does not list: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
 		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf) + candidates
 }
 

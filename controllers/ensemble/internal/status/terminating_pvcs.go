@@ -6,6 +6,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
 // terminatingPVCs lists the terminating PVCs with their PersistentVolumes.
@@ -36,7 +37,7 @@ func saveDataInstructions(snap *state.Snapshot) string {
 	var fix string
 	switch {
 	case snap.Disputed():
-		fix = "keep all Pods and save each member's data with kubectl zk backup --member, because the members' data differs"
+		fix = "keep all Pods, because the members' data differs, and save each member's data: " + workload.SaveCommand(snap.Ensemble, "POD")
 	case joining != 0:
 		fix = "delete the new member's Pod, so that it gets a new volume and can join: kubectl delete pod " + highestPodName(snap, joining)
 	case f.Voters().Len() < 3:
