@@ -71,12 +71,12 @@ func discardSource(snap *state.Snapshot) []action.Write {
 	if snap.Source.Replicas() == 0 && !snap.SourceMayBeAhead() {
 		return deleteSourcePods(snap)
 	}
-	revision := state.Revision(snap.Source.Set)
+	revision, done := state.Revision(snap.Source.Set), "marked the data of statefulset/%s as outdated"
 	if snap.Source.Replicas() > 0 {
-		revision = state.RevisionAfter(snap.Source.Set, 1)
+		revision, done = state.RevisionAfter(snap.Source.Set, 1), "scaled statefulset/%s to 0, and marked its data as outdated"
 	}
 	return append([]action.Write{{
-		Done: fmt.Sprintf("scaled statefulset/%s to 0, and marked its data as outdated", snap.SourceName),
+		Done: fmt.Sprintf(done, snap.SourceName),
 		Change: action.Edit(snap.Source.Set, func(set *appsv1.StatefulSet) {
 			set.Spec.Replicas = new(int32(0))
 			metav1.SetMetaDataAnnotation(&set.ObjectMeta, state.AnnotationDiscarded, revision)
