@@ -95,7 +95,10 @@ func Check(ctx context.Context, writer client.Writer, live client.Reader, replac
 	answered = isAnswer(listErr)
 	sizes := podSizes{}
 	for _, r := range replacements {
-		if _, tried := sizes[r.statefulSet()]; r.New == nil || tried {
+		if r.New == nil {
+			continue
+		}
+		if _, tried := sizes[r.statefulSet()]; tried {
 			continue
 		}
 		err := writer.Create(ctx, r.New.DeepCopy(), client.DryRunAll)
@@ -108,13 +111,8 @@ func Check(ctx context.Context, writer client.Writer, live client.Reader, replac
 	return answered || refusal != nil, refusal
 }
 
-// statefulSet returns the name of the new Pod's owner, or "".
-func (r Replacement) statefulSet() string {
-	if r.New == nil || len(r.New.OwnerReferences) == 0 {
-		return ""
-	}
-	return r.New.OwnerReferences[0].Name
-}
+// statefulSet returns the name of the new Pod's owner. New must not be nil.
+func (r Replacement) statefulSet() string { return r.New.OwnerReferences[0].Name }
 
 func isAnswer(err error) bool {
 	return err == nil || apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -35,6 +36,13 @@ func TestOnlyAnErrorThatTheRealPodWouldGetIsARefusal(t *testing.T) {
 	}
 }
 
+// replacementBy returns the replacement of old by a Pod of the StatefulSet zk with the spec of next.
+func replacementBy(old, next *corev1.Pod) Replacement {
+	set := &appsv1.StatefulSet{}
+	set.Name, set.Spec.Template.Spec = "zk", next.Spec
+	return Recreate(old, set)
+}
+
 func TestAQuotaCreditsTheReplacedPods(t *testing.T) {
 	t.Parallel()
 	pod := func(class, memory string) *corev1.Pod {
@@ -57,7 +65,7 @@ func TestAQuotaCreditsTheReplacedPods(t *testing.T) {
 		"another priority class": {high + "status: {hard: {pods: 0}}", "", "1Gi", true},
 		"a new priority class":   {high + "status: {hard: {pods: 2}}", "high", "1Gi", false},
 	} {
-		quota, r := &corev1.ResourceQuota{}, Replacement{pod("", "1Gi"), pod(c.class, c.memory)}
+		quota, r := &corev1.ResourceQuota{}, replacementBy(pod("", "1Gi"), pod(c.class, c.memory))
 		require.NoError(t, yaml.UnmarshalStrict([]byte("{"+c.quota+"}"), quota))
 		if err := checkQuota(quota, []Replacement{r, r, r}, nil); (err == nil) != c.fits {
 			t.Errorf("%s: %v", name, err)
@@ -71,7 +79,7 @@ func TestAFullQuotaCreditsEverythingThatTheOldPodUses(t *testing.T) {
 	quota, next := &corev1.ResourceQuota{}, &corev1.Pod{}
 	require.NoError(t, yaml.UnmarshalStrict([]byte("status: {hard: {limits.cpu: 6}, used: {limits.cpu: 6}}"), quota))
 	require.NoError(t, yaml.UnmarshalStrict([]byte("spec: {"+server+"}"), next))
-	sizes := podSizes{"": requested(errors.New("exceeded quota: q, requested: limits.cpu=2,pods=1, used: limits.cpu=6,pods=3, limited: limits.cpu=6,pods=3"))}
+	sizes := podSizes{"zk": requested(errors.New("exceeded quota: q, requested: limits.cpu=2,pods=1, used: limits.cpu=6,pods=3, limited: limits.cpu=6,pods=3"))}
 	for added, fits := range map[string]bool{
 		"initContainers: [{name: proxy, restartPolicy: Always, resources: {limits: {cpu: 1}}}]": true,
 		"initContainers: [{name: setup, resources: {limits: {cpu: 2}}}]":                        true,
@@ -80,7 +88,7 @@ func TestAFullQuotaCreditsEverythingThatTheOldPodUses(t *testing.T) {
 	} {
 		old := &corev1.Pod{}
 		require.NoError(t, yaml.UnmarshalStrict([]byte("spec: {"+server+", "+added+"}"), old))
-		if err := checkQuota(quota, []Replacement{{old, next}}, sizes); (err == nil) != fits {
+		if err := checkQuota(quota, []Replacement{replacementBy(old, next)}, sizes); (err == nil) != fits {
 			t.Errorf("%s: %v", added, err)
 		}
 	}
