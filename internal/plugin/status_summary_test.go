@@ -3,6 +3,8 @@ package plugin
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -11,9 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 // hungPods never completes a port-forward, like a node that has failed.
@@ -43,6 +48,23 @@ func TestStatus_DoesNotGuessTheSize(t *testing.T) {
 	d.run("", "status zk").expect(t, exitOK, "Data unknown (zk-2: no response within 3s)")
 	d.editStatus(func(s *v1alpha1.ZooKeeperEnsembleStatus) { s.Leader = "" })
 	d.run("", "status zk").expect(t, exitOK, "Data unknown (the ensemble has no leader)")
+}
+
+// The message depends on the wording of the API server's error, so the test uses the real one.
+func TestStatus_SaysThatPortForwardingIsForbidden(t *testing.T) {
+	d := newFixture(t)
+	d.startMembers()
+	viewer, err := sharedServer.env.AddUser(envtest.User{Name: "viewer"}, nil)
+	d.must(err)
+	kubeconfig, err := viewer.KubeConfig()
+	d.must(err)
+	flags := genericclioptions.NewConfigFlags(false)
+	flags.KubeConfig = new(filepath.Join(t.TempDir(), "kubeconfig"))
+	d.must(os.WriteFile(*flags.KubeConfig, kubeconfig, 0o600))
+	cluster, err := kube.Connect(flags)
+	d.must(err)
+	d.Pods = cluster.Pods
+	d.run("", "status zk").expect(t, exitOK, "Data unknown (you are not allowed to forward ports)")
 }
 
 func TestStatus_ShowsBackupsAndComparisons(t *testing.T) {
