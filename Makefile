@@ -69,7 +69,7 @@ bench: ## Run the benchmarks, and restore ensembles on the cluster (over an hour
 	@hack/lib/test-tools.sh helm
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -timeout 1h -run '^$$' -bench . -benchmem ./...
 	@hack/lib/sizing.sh
-	@hack/lib/sizing.sh -rolls 5 -znodes 1000,200000,2000000
+	@hack/lib/sizing.sh -rolls 3 -znodes 1000,200000,2000000
 	@hack/lib/test-tools.sh zookeeper versitygw
 	@ZK_ARCHIVE_MB=200 go test -timeout 30m -run '^$$' -bench '^BenchmarkArchive$$' -benchtime 1x -v ./internal/agent
 	@ZK_ARCHIVE_MB=200 hack/e2e.sh bench

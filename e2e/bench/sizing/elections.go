@@ -43,7 +43,6 @@ func compareElections(ctx context.Context, out io.Writer, o *options, sizes []in
 		return err
 	}
 	fmt.Fprint(out, electionsHead)
-	var all []elections
 	for _, znodes := range sizes {
 		size := elections{znodes: znodes}
 		for range o.rolls {
@@ -58,9 +57,7 @@ func compareElections(ctx context.Context, out io.Writer, o *options, sizes []in
 			}
 		}
 		fmt.Fprint(out, size.rows())
-		all = append(all, size)
 	}
-	fmt.Fprint(out, plotUpdates(all))
 	return nil
 }
 

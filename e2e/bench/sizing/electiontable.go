@@ -2,10 +2,8 @@ package main
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -70,29 +68,6 @@ func (e *elections) rows() string {
 		row("Java, median client", func(r runs) string { return r.medianJavaClient().String() }) +
 		row("Java, worst client", func(r runs) string { return r.worstJavaClient().String() }) +
 		row("Java, expired sessions", runs.expired)
-}
-
-// plot is a Mermaid bar chart. Its arguments are the labels, the end of the axis and the values.
-const plot = "\n```mermaid" + `
-%%%%{init: {"xyChart": {"height": 340}, "themeVariables": {"xyChart": {"plotColorPalette": "#526cfe"}}}}%%%%
-xychart-beta horizontal
-    title "Time without writes in a rolling update, Go clients"
-    x-axis "Znodes" [%s]
-    y-axis "Seconds (median)" 0 --> %.0f
-    bar [%s]
-` + "```\n"
-
-func plotUpdates(sizes []elections) string {
-	var labels, bars []string
-	longest := 0.0
-	for _, size := range sizes {
-		for i, kind := range []string{"plain", "operator"} {
-			median := size.updates[i].goClients().median().Seconds()
-			labels, bars = append(labels, fmt.Sprintf(`"%s, %s"`, withCommas(size.znodes), kind)), append(bars, fmt.Sprintf("%.2f", median))
-			longest = max(longest, median)
-		}
-	}
-	return fmt.Sprintf(plot, strings.Join(labels, ", "), math.Ceil(longest), strings.Join(bars, ", "))
 }
 
 func withCommas(n int) string {
