@@ -57,7 +57,7 @@ leaderElection: # @schema additionalProperties: false
 clusterDomain: ""
 
 # @schema allOf: [{type: array, uniqueItems: true, items: {type: string, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}}]
-# -- Namespaces to watch. Empty means all. With a list, the operator gets a Role in each instead of a ClusterRole.
+# -- Namespaces to watch. Empty means all. With a list, the operator gets a Role in each instead of a ClusterRole, except for `rbac.nodes`.
 watchNamespaces: []
 
 # -- Take over ensembles that another operator manages, once per operator start. Set it only while you move the installation, or each restart takes back ensembles that you assigned to another operator.

@@ -84,7 +84,7 @@ var plannerSections = []section{
 		row("MembersNotServing", "Clients are served, but some members are not serving. Rolling updates and scaling wait for them.",
 			advice+"check the Pods that the status names. A member that lost its volume copies the data and rejoins automatically. "+
 				"If a node does not respond, follow [the procedure for a failed node](disaster-recovery.md#a-node-is-dead).",
-			"If a member is loading or synchronizing data, wait: it is not restarted for up to an hour. If a spec change made it hang, revert the change. The operator then replaces a Pod that is still loading; delete any other."),
+			"If a member is loading or synchronizing data, wait: it is not restarted for up to an hour. If a spec change made it hang, revert the change. Then delete its Pod, because the operator does not replace one that is still loading."),
 		row("ProgressDeadlineExceeded", "An updated or new member did not serve within `spec.update.progressDeadlineSeconds`. The other members keep their revision.",
 			advice+"read the member's log, and correct or revert the spec. If it is loading data, wait or raise the deadline. A spec change does not replace a loading Pod; delete it yourself."),
 	}},
