@@ -46,7 +46,7 @@ func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 		{
 			use: "stop NAME", short: "Stop all members and keep their data",
 			long: "Stop all members of an ensemble, which disconnects its clients. The PVCs and the membership are kept, so that kubectl zk " +
-				"start brings back the same members.",
+				"start brings back the same members. A stopped ensemble counts as ready, so --wait returns when all members have stopped.",
 			prepare: stop,
 		},
 		{
