@@ -227,12 +227,13 @@ func (e *Ensemble) askProbe(ctx context.Context, args ...string) ([]byte, error)
 // with the model, and adds the results to the history.
 func (e *Ensemble) audit(ctx context.Context) error {
 	members, asked := e.Members(), time.Now()
-	args := append([]string{"audit", strconv.FormatInt(e.Log.Acknowledged(), 10)}, e.addresses(members)...)
-	out, err := e.askProbe(ctx, args...)
-	if err != nil {
+	args := append([]string{probePath, "audit", strconv.FormatInt(e.Log.Acknowledged(), 10)}, e.addresses(members)...)
+	// The probe has its own timeout, after which it names the member and the cause.
+	var out bytes.Buffer
+	if err := e.cluster.ExecTo(ctx, e.Namespace, probePod, probePod, nil, &out, args...); err != nil {
 		return fmt.Errorf("read every record: %w", err)
 	}
-	decoder := json.NewDecoder(bytes.NewReader(out))
+	decoder := json.NewDecoder(&out)
 	var readable []string // the history reports the others
 	for range members {
 		var entry history.Entry
