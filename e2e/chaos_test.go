@@ -185,7 +185,6 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 	}
 	zk := (&Ensemble{Name: fmt.Sprintf("chaos%c", 'a'+l.index), spec: spec, Log: &history.Log{}, lightClients: true}).Knowing(5, 1)
 	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 8, Fill: 200, FillBytes: 1500, Reuse: true}
-	zk.probeCPU = resource.MustParse("150m") // after each case, it reads thousands of records through every member
 	l.zk, l.shape, l.checkedUntil = zk, shape, time.Time{}
 	if err := zk.startWatch(ctx); err != nil {
 		return err

@@ -36,8 +36,6 @@ type Ensemble struct {
 	lightClients bool
 	// workload overrides the defaults of the probe's workload.
 	workload treemodel.Options
-	// probeCPU overrides the CPU request of the probe, which is its share of a saturated machine.
-	probeCPU resource.Quantity
 }
 
 // Change changes the spec of an ensemble under test.

@@ -120,9 +120,6 @@ func (e *Ensemble) visitor(name string, args []string) *corev1.Pod {
 		}},
 	}}
 	pod.Spec.Containers[0].Env = []corev1.EnvVar{e.workloadVariable()}
-	if !e.probeCPU.IsZero() {
-		pod.Spec.Containers[0].Resources.Requests[corev1.ResourceCPU] = e.probeCPU
-	}
 	if e.lightClients {
 		pod.Spec.Containers[0].Env = append(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "PROBE_LIGHT", Value: "1"})
 	}
