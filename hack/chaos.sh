@@ -2,7 +2,7 @@
 # Injects seeded random faults during rolling updates, scaling, TLS changes and
 # backups, and stalls members in each role. e2e/README.md describes the cases and the verdicts.
 #
-#   [PART=random|stalls] [SEED=N] [CASES=100] [DURATION=60m] [ENSEMBLES=2] hack/chaos.sh
+#   [PART=random|stalls] [SEED=N] [CASES=100] [DURATION=2h] [ENSEMBLES=2] hack/chaos.sh
 #   SEED=N CASE=N [ENSEMBLES=2] hack/chaos.sh       repeat one random case
 #   PART=stalls CASE=N hack/chaos.sh                repeat one stall
 # shellcheck source=hack/lib/lib.sh
@@ -13,7 +13,7 @@ part=${PART:-${CASE:+random}}
 [[ $part =~ ^(random|stalls)?$ ]] || die "PART is '$part'. Use random or stalls, or omit it to run both."
 [[ -z ${CASE:-} || $part == stalls || -n ${SEED:-} ]] || die "CASE needs the SEED of the run that it repeats. The first line of its table has it."
 export E2E_CHAOS_SEED=${SEED:-$(date +%s)} E2E_CHAOS_CASES=${CASES:-100} E2E_CHAOS_CASE=${CASE:-}
-export E2E_CHAOS_DURATION=${DURATION:-60m} E2E_CHAOS_ENSEMBLES=${ENSEMBLES:-2}
+export E2E_CHAOS_DURATION=${DURATION:-2h} E2E_CHAOS_ENSEMBLES=${ENSEMBLES:-2}
 export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
 [[ $E2E_CHAOS_SEED =~ ^[0-9]{1,18}$ ]] || die "SEED is '$SEED'. Use a number of at most 18 digits."
 [[ $E2E_CHAOS_CASES =~ ^[1-9][0-9]{0,4}$ ]] || die "CASES is '$CASES'. Use a number from 1 to 99999."

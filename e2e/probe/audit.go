@@ -18,6 +18,9 @@ const (
 	// auditTimeout bounds the reading of one member. A session that is lost on a busy machine
 	// is followed by another one.
 	auditTimeout = 90 * time.Second
+	// timePerRecord is added to it, because a long run has thousands of records. Two saturated
+	// cores have needed 28 ms for each.
+	timePerRecord = 50 * time.Millisecond
 	// auditWidth is how many reads of one session are under way at once.
 	auditWidth = 16
 )
@@ -44,7 +47,7 @@ func audit(ctx context.Context, out *printer, upTo string, args []string) error 
 }
 
 func auditMember(ctx context.Context, m member, upTo int64) history.Audit {
-	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
+	ctx, cancel := context.WithTimeout(ctx, auditTimeout+time.Duration(upTo)*timePerRecord)
 	defer cancel()
 	result := history.Audit{UpTo: upTo}
 	found, err := readAll(ctx, m, upTo)
