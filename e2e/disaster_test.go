@@ -74,10 +74,17 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			zk.kubectl(ctx, "kubectl patch pv "+damaged+` -p {"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
 		})
 
+		testSection(zk, "The ensemble was deleted", func(ctx SpecContext, r *pageRunner) {
+			zk.writeManifest(r.folder)
+			_, over := zk.saveAndDelete(ctx)
+			Expect(strings.Count(r.runCommand(ctx, "get pvc"), "Bound")).To(Equal(3))
+			r.runRemaining(ctx)
+			zk.AwaitHealthy(ctx, healTimeout)
+			over()
+		})
+
 		testSection(zk, "The objects of a namespace were restored", func(ctx SpecContext, r *pageRunner) {
-			manifest := zk.object()
-			manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ZooKeeperEnsemble"))
-			must(os.WriteFile(filepath.Join(r.folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
+			zk.writeManifest(r.folder)
 			_, over := zk.saveAndDelete(ctx)
 			Expect(strings.Count(r.runCommand(ctx, "get pvc"), "Bound")).To(Equal(3))
 			r.runCommand(ctx, "apply")
@@ -159,6 +166,14 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 		})
 	})
 })
+
+// writeManifest writes the ensemble to the file zk.yaml, which the page's commands apply.
+func (e *Ensemble) writeManifest(folder string) {
+	GinkgoHelper()
+	manifest := e.object()
+	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ZooKeeperEnsemble"))
+	must(os.WriteFile(filepath.Join(folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
+}
 
 // expectNewVolume runs a procedure that replaces zk-2's volume, and expects the ensemble to recover.
 func (e *Ensemble) expectNewVolume(ctx context.Context, over, procedure func()) {
