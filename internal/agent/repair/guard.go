@@ -175,7 +175,8 @@ func (g *Guard) explain(found datadir.Fault, obstacle string) string {
 	if found.Loads {
 		return text + fmt.Sprintf("restore a backup, or start it without the lost writes: %s touch %s", g.exec(), filepath.Join(g.folders().data, overrideFile))
 	}
-	return text + "save the newest readable data with kubectl zk backup --member, then run kubectl zk restore --in-place."
+	return text + "save the newest readable data with kubectl zk backup ENSEMBLE --member POD -o POD.tar.gz, " +
+		"then run kubectl zk restore ENSEMBLE -f POD.tar.gz --in-place."
 }
 
 // exec is the start of a command that runs in this container.

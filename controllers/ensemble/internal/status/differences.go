@@ -148,9 +148,9 @@ func acceptInstructions(snap *state.Snapshot) string {
 	if result := snap.Data.Result; result != nil {
 		candidates = labelled("; no compared znode is missing on ", strings.Join(result.Complete, ", "))
 	}
-	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with kubectl zk backup %[1]s -n %[2]s --member POD. "+
+	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with %[4]s. "+
 		"Then, to continue with one voter's data and lose what it lacks or does not list: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
-		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf) + candidates
+		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf, workload.SaveCommand(e, "POD")) + candidates
 }
 
 // evidence returns a suffix with the first difference, or else with a defect that an agent reports.
