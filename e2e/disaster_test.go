@@ -171,7 +171,7 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 func (e *Ensemble) writeManifest(folder string) {
 	GinkgoHelper()
 	manifest := e.object()
-	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ZooKeeperEnsemble"))
+	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 	must(os.WriteFile(filepath.Join(folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
 }
 

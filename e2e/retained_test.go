@@ -5,13 +5,11 @@ package e2e
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
@@ -48,9 +46,7 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster", "r
 		zk.kubectl(ctx, "kubectl delete namespace "+zk.Namespace)
 		must(cluster.createNamespaceOf(ctx, zk.Namespace))
 
-		manifest := zk.object()
-		manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
-		must(os.WriteFile(filepath.Join(folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
+		zk.writeManifest(folder)
 
 		By("applying the manifest after a failed attempt")
 		_, attempt := newPageRunner(sectionOnDisaster(deletedNamespace)[:1], zk.Namespace, folder).take(ctx, "recover", "recover zk", "recover zk --yes --run-as-user=1234")
