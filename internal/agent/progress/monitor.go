@@ -114,11 +114,9 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	}
 	j := &evaluator{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
 	for sleep(ctx, interval) {
-		v := j.evaluate(ctx)
-		m.verdict.Store(&v)
-		if v.Stall.Restarting && !m.Dump.inProgress() {
+		if j.update(ctx) && !m.Dump.inProgress() {
 			j.backoff.record(time.Now())
-			return &agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: v.Stall.Message + "; the operator restarted it" + m.Dump.location()}
+			return &agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: m.Report().Stall.Message + "; the operator restarted it" + m.Dump.location()}
 		}
 	}
 	m.verdict.Store(nil)
@@ -132,6 +130,21 @@ type evaluator struct {
 	causes  causes
 	nonce   string // of the current stall
 	stalled check  // the first work that reached the limit
+}
+
+// update publishes a new verdict, and reports whether the server must be restarted.
+//
+// The operator permits the restart of a server that is not joining as soon as no other voter is loading, which is also
+// when an election can succeed. The samples may be older than that, so the restart waits one interval for new ones.
+func (j *evaluator) update(ctx context.Context) bool {
+	last := j.Report().Stall
+	confirming := last.Restarting && last.Reason == agentapi.NotJoining
+	if confirming {
+		j.checkPeers(ctx)
+	}
+	v := j.evaluate(ctx)
+	j.verdict.Store(&v)
+	return v.Stall.Restarting && (confirming || v.Stall.Reason != agentapi.NotJoining)
 }
 
 func (j *evaluator) evaluate(ctx context.Context) (v verdict) {
