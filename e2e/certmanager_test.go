@@ -48,8 +48,8 @@ var _ = Describe("cert-manager", Ordered, Label("cert-manager", "tls"), func() {
 
 	It("issues and renews the manual's certificate, which the members serve without a restart", Label("certificate-renewal"), func(ctx SpecContext) {
 		authority, documented := zk.startCertManager(ctx), zk.object()
-		must(yaml.UnmarshalStrict([]byte(clientTLSRecipe("spec:")), documented))
-		zk.spec = documented.Spec
+		must(yaml.UnmarshalStrict([]byte(clientTLSRecipe("apiVersion: zkensemble.dev/")), documented))
+		zk.spec.TLS = documented.Spec.TLS
 		zk.kubectlWith(ctx, "", zk.withOwnDNSNames(clientTLSRecipe("apiVersion: cert-manager.io/")), "apply", "-f", "-")
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, reloadTimeout)
