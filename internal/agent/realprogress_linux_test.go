@@ -41,7 +41,8 @@ func TestRealStalledServersBecomeUnreadyAndRestart(t *testing.T) { //nolint:tpar
 	}
 }
 
-// TestRealRestartIsVoidWhenAVoterReturns sends the command when the operator would: as soon as the voter has loaded its data.
+// TestRealRestartIsVoidWhenAVoterReturns sends the command as soon as a second voter has loaded its data.
+// The third stays down, so the operator itself would not send it; the stall of SendWorker in make chaos has that case.
 func TestRealRestartIsVoidWhenAVoterReturns(t *testing.T) {
 	t.Parallel()
 	zkserver.SkipUnlessEnabled(t)

@@ -22,6 +22,8 @@ const (
 	minLimit = 10 * time.Second
 	// probeLead is how much earlier the readiness probe fails. The kubelet needs two failures, 5 s apart.
 	probeLead = 4 * time.Second
+	// electionIntervals is enough for an election, and for a query that shows its result.
+	electionIntervals = 3
 )
 
 // Server describes the server that a [Monitor] checks.
@@ -130,21 +132,27 @@ type evaluator struct {
 	causes  causes
 	nonce   string // of the current stall
 	stalled check  // the first work that reached the limit
+	// postponed counts the intervals for which an accepted restart has waited.
+	postponed int
 }
 
 // update publishes a new verdict, and reports whether the server must be restarted.
 //
 // The operator permits the restart of a server that is not joining as soon as no other voter is loading, which is also
-// when an election can succeed. The samples may be older than that, so the restart waits one interval for new ones.
+// when an election can succeed. So that restart waits for [electionIntervals], and for a new check of the peers.
 func (j *evaluator) update(ctx context.Context) bool {
-	last := j.Report().Stall
-	confirming := last.Restarting && last.Reason == agentapi.NotJoining
-	if confirming {
+	lastCheck := j.postponed >= electionIntervals
+	if lastCheck {
 		j.checkPeers(ctx)
 	}
 	v := j.evaluate(ctx)
 	j.verdict.Store(&v)
-	return v.Stall.Restarting && (confirming || v.Stall.Reason != agentapi.NotJoining)
+	if !v.Stall.Restarting || v.Stall.Reason != agentapi.NotJoining {
+		j.postponed = 0
+		return v.Stall.Restarting
+	}
+	j.postponed++
+	return lastCheck
 }
 
 func (j *evaluator) evaluate(ctx context.Context) (v verdict) {

@@ -37,8 +37,10 @@ func TestRestart_OfAServerThatIsNotJoiningNeedsNewSamples(t *testing.T) {
 				port = int(netip.MustParseAddrPort(listener.Addr().String()).Port())
 			}
 			j := notJoining(port)
-			if j.update(t.Context()) || !j.Report().Stall.Restarting {
-				t.Fatalf("the restart must be reported, and wait for new samples: %+v", j.Report().Stall)
+			for range 3 {
+				if j.update(t.Context()) || !j.Report().Stall.Restarting {
+					t.Fatalf("the restart must be reported, and wait for an election: %+v", j.Report().Stall)
+				}
 			}
 			if c.elected {
 				j.tracker.answered(1, fourletter.Status{Mode: "leader", Zxid: 2 << 32})
