@@ -2,7 +2,6 @@ package agent
 
 import (
 	"errors"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -39,54 +38,6 @@ func TestRealStalledServersBecomeUnreadyAndRestart(t *testing.T) { //nolint:tpar
 			}
 		})
 	}
-}
-
-// TestRealRestartIsVoidWhenAVoterReturns sends the command as soon as a second voter has loaded its data.
-// The third stays down, so the operator itself would not send it; the stall of SendWorker in make chaos has that case.
-func TestRealRestartIsVoidWhenAVoterReturns(t *testing.T) {
-	t.Parallel()
-	zkserver.SkipUnlessEnabled(t)
-	all := realSpec{release: zkserver.Newest}.start(t, 3)
-	alone, returning := all[2], all[0]
-	inMode(all, "leader")
-	all[1].Stop()
-	returning.Stop()
-	nonce := alone.awaitRestartable()
-
-	alone.signalServer(syscall.SIGSTOP) // so that the election cannot end before the agent has decided
-	returning.launch()
-	returning.eventually("its election port is open", func() bool {
-		conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", net.JoinHostPort(returning.Host, strconv.Itoa(returning.Ports.Election)))
-		return err == nil && conn.Close() == nil
-	})
-	if err := alone.commandRestart(password, nonce); !errors.Is(err, zkclient.ErrStaleCommand) {
-		require.NoError(t, err)
-	}
-	alone.eventually("its stall ends, or it exits", func() bool {
-		state, err := alone.state()
-		return (err == nil && state.Progress.Stall.Reason == "") || alone.Logged(restartedLine)
-	})
-	if alone.Logged(restartedLine) {
-		t.Fatal("the server was restarted although it could form a quorum")
-	}
-	alone.signalServer(syscall.SIGCONT)
-	inMode([]*realPod{alone, returning}, "leader")
-
-	returning.Stop()
-	require.NoError(t, alone.commandRestart(password, alone.awaitRestartable()))
-	alone.eventually("it exits if no voter returns", func() bool { return alone.Logged(restartedLine) })
-}
-
-const restartedLine = "the operator restarted it"
-
-// awaitRestartable returns the nonce of a stall for which the agent accepts a restart.
-func (m *realPod) awaitRestartable() (nonce string) {
-	m.eventually("it accepts a restart", func() bool { state, _ := m.state(); nonce = state.Progress.Stall.Nonce; return nonce != "" })
-	return nonce
-}
-
-func (m *realPod) commandRestart(password, nonce string) error {
-	return new(zkclient.Client).CommandRestart(m.t.Context(), m.listen, agentapi.RestartSignature(agentapi.SuperuserDigest(password), nonce))
 }
 
 // inMode waits until all servers make progress, and returns one that has a role.
@@ -149,19 +100,22 @@ func (m *realPod) stallAndRestart(thread string) {
 	if took < 19*time.Second || took > 33*time.Second || zkclient.IsReady(m.t.Context(), m.listen) {
 		m.t.Errorf("with %s stopped, the member must be unready after 20 to 33 s", thread)
 	}
-	nonce := m.awaitRestartable()
-	if err := m.commandRestart("wrong", nonce); !errors.Is(err, zkclient.ErrBadSignature) {
+	m.eventually("it accepts a restart", func() bool { state, _ := m.state(); stall = state.Progress.Stall; return stall.Nonce != "" })
+	restart := func(password string) error {
+		return new(zkclient.Client).CommandRestart(m.t.Context(), m.listen, agentapi.RestartSignature(agentapi.SuperuserDigest(password), stall.Nonce))
+	}
+	if err := restart("wrong"); !errors.Is(err, zkclient.ErrBadSignature) {
 		m.t.Errorf("a wrong signature: %v", err)
 	}
-	require.NoError(m.t, m.commandRestart(password, nonce))
-	m.eventually("it exits", func() bool { return m.Logged(restartedLine) })
+	require.NoError(m.t, restart(password))
+	m.eventually("it exits", func() bool { return m.Logged("the operator restarted it") })
 	m.Stop()
 	if dump, err := os.ReadFile(m.path("state/thread-dump.txt")); !strings.Contains(string(dump), `"`+thread) {
 		m.t.Errorf("the thread dump lacks %s: %v", thread, err)
 	}
 	m.launch()
 	m.awaitServing()
-	if err := m.commandRestart(password, nonce); !errors.Is(err, zkclient.ErrStaleCommand) {
+	if err := restart(password); !errors.Is(err, zkclient.ErrStaleCommand) {
 		m.t.Errorf("a repeated command: %v", err)
 	}
 }

@@ -22,8 +22,6 @@ const (
 	minLimit = 10 * time.Second
 	// probeLead is how much earlier the readiness probe fails. The kubelet needs two failures, 5 s apart.
 	probeLead = 4 * time.Second
-	// electionIntervals is enough for an election, and for a query that shows its result.
-	electionIntervals = 3
 )
 
 // Server describes the server that a [Monitor] checks.
@@ -116,9 +114,11 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	}
 	j := &evaluator{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
 	for sleep(ctx, interval) {
-		if j.update(ctx) && !m.Dump.inProgress() {
+		v := j.evaluate(ctx)
+		m.verdict.Store(&v)
+		if v.Stall.Restarting && !m.Dump.inProgress() {
 			j.backoff.record(time.Now())
-			return &agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: m.Report().Stall.Message + "; the operator restarted it" + m.Dump.location()}
+			return &agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: v.Stall.Message + "; the operator restarted it" + m.Dump.location()}
 		}
 	}
 	m.verdict.Store(nil)
@@ -132,27 +132,6 @@ type evaluator struct {
 	causes  causes
 	nonce   string // of the current stall
 	stalled check  // the first work that reached the limit
-	// postponed counts the intervals for which an accepted restart has waited.
-	postponed int
-}
-
-// update publishes a new verdict, and reports whether the server must be restarted.
-//
-// The operator permits the restart of a server that is not joining as soon as no other voter is loading, which is also
-// when an election can succeed. So that restart waits for [electionIntervals], and for a new check of the peers.
-func (j *evaluator) update(ctx context.Context) bool {
-	lastCheck := j.postponed >= electionIntervals
-	if lastCheck {
-		j.checkPeers(ctx)
-	}
-	v := j.evaluate(ctx)
-	j.verdict.Store(&v)
-	if !v.Stall.Restarting || v.Stall.Reason != agentapi.NotJoining {
-		j.postponed = 0
-		return v.Stall.Restarting
-	}
-	j.postponed++
-	return lastCheck
 }
 
 func (j *evaluator) evaluate(ctx context.Context) (v verdict) {

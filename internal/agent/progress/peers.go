@@ -35,16 +35,11 @@ func (m *Monitor) connectToPeers(ctx context.Context) {
 		case m.server.Explained():
 			m.track(func(t *tracker) { t.due[joining] = t.now })
 		case waited >= m.server.limit()/2 && time.Since(connected) >= retryInterval:
-			m.checkPeers(ctx)
+			peers := unreachable(ctx, m.server.Peers())
+			m.track(func(t *tracker) { t.cannotReach(peers) })
 			connected = time.Now()
 		}
 	}
-}
-
-// checkPeers records the voters to which the agent cannot connect now.
-func (m *Monitor) checkPeers(ctx context.Context) {
-	peers := unreachable(ctx, m.server.Peers())
-	m.track(func(t *tracker) { t.cannotReach(peers) })
 }
 
 func unreachable(ctx context.Context, voters []zkconfig.Server) []peer {

@@ -70,7 +70,7 @@ func (t *idleTracker) update(snap *state.Snapshot, timeout time.Duration, now ti
 		r := before[m.LivePod.UID].next(now, waits, waits && (possible || agentWaits(m)), restarts(m.LivePod))
 		stuckOnRevision := r.inVain >= StuckAfter && (explained || suspectsRevision(m))
 		r.stuck = r.stuck || r.inVain >= timeout || stuckOnRevision
-		m.Idleness, m.ShutOut = r.idleness(), wasShutOut(snap, m, timeout)
+		m.Idleness, m.WaitedForQuorum, m.ShutOut = r.idleness(), r.waited, wasShutOut(snap, m, timeout)
 		after[m.LivePod.UID] = r
 	}
 	t.Set(snap.Ensemble.UID, after)

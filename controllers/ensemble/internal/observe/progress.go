@@ -73,11 +73,18 @@ func couldJoin(snap *state.Snapshot, m *state.Member, stall agentapi.Stall) bool
 	if otherCause || !snap.HasServed() || sourceMayVote {
 		return false
 	}
+	limit := time.Duration(stall.LimitSeconds) * time.Second
 	if leader := snap.Leader(); leader != nil {
-		return !slices.Contains(stall.Unreachable, leader.ID) && leader.Report.LeaderUptime >= time.Duration(stall.LimitSeconds)*time.Second
+		return !slices.Contains(stall.Unreachable, leader.ID) && leader.Report.LeaderUptime >= limit
 	}
 	voters := snap.Facts.Electorate()
 	return voters-len(stall.Unreachable) >= zkconfig.Majority(voters) && !snap.AnyMember(func(other *state.Member) bool {
-		return snap.Facts.Voter(&other.Member) && (other.IsLoading() || other.Health.Serves())
+		return snap.Facts.Voter(&other.Member) && (other.IsLoading() || other.Health.Serves() || isNewToElection(other, limit))
 	})
+}
+
+// isNewToElection reports whether a server has waited for a quorum for less than the limit, according to both its agent
+// and this process. Its vote may be about to elect the server that would be restarted.
+func isNewToElection(m *state.Member, limit time.Duration) bool {
+	return waitsForQuorum(m) && m.ReportedProgress().Stall.Reason == "" && m.WaitedForQuorum < limit
 }

@@ -1,0 +1,68 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+)
+
+// Two voters cannot elect a leader. The third one decides whether the first is restarted.
+func TestCouldJoin_WaitsForAVoterThatEntersTheElection(t *testing.T) {
+	t.Parallel()
+	const limit = 20 * time.Second
+	type period struct {
+		length time.Duration
+		third  func(*state.Member)
+	}
+	notJoining := func(m *state.Member) {
+		m.Report.Agent.Progress.Stall = agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NotJoining}, LimitSeconds: int32(limit / time.Second)}
+	}
+	loading := func(m *state.Member) {
+		m.Report.NotServing, m.Report.Agent.Diagnosis = false, &agentapi.Diagnosis{Reason: agentapi.Loading}
+	}
+	synchronizing := func(m *state.Member) { m.Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: agentapi.Synchronizing} }
+	electing := func(*state.Member) {}
+	down := func(m *state.Member) { m.Health, m.Report.NotServing, m.Report.Agent = plan.Down, false, nil }
+	restarted := func(m *state.Member) {
+		m.LivePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: workload.ServerContainer, RestartCount: 1}}
+	}
+	for name, c := range map[string]struct {
+		periods []period
+		restart bool
+	}{
+		"it is loading":                  {periods: []period{{time.Minute, loading}}},
+		"it has just loaded":             {periods: []period{{time.Minute, loading}, {time.Second, electing}}},
+		"the election is slow":           {periods: []period{{time.Minute, loading}, {limit, electing}}},
+		"it restarted after a long wait": {periods: []period{{time.Minute, notJoining}, {time.Second, restarted}}},
+		"it has had the limit":           {[]period{{time.Minute, loading}, {limit + time.Second, electing}}, true},
+		"its agent reports the limit":    {[]period{{time.Second, notJoining}}, true},
+		"it stays down":                  {[]period{{time.Second, down}}, true},
+		"it keeps trying to synchronize": {[]period{{limit, electing}, {time.Minute, synchronizing}, {2 * time.Second, electing}}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var tracker idleTracker
+			var snap *state.Snapshot
+			now := time.Now()
+			for _, p := range c.periods {
+				for end := now.Add(p.length); now.Before(end); now = now.Add(time.Second) {
+					snap = electingVoters()
+					snap.MembersRecord = &corev1.ConfigMap{}
+					notJoining(&snap.Members[0])
+					notJoining(&snap.Members[1])
+					p.third(&snap.Members[2])
+					tracker.update(snap, outageTimeout, now)
+				}
+			}
+			if got := progressOf(snap, &snap.Members[0]).NotJoining; got != c.restart {
+				t.Errorf("the first voter may be restarted: %t, want %t", got, c.restart)
+			}
+		})
+	}
+}
