@@ -166,13 +166,16 @@ func (e *Ensemble) startRecipe(ctx context.Context, program Program, files map[s
 	return app
 }
 
-// codeBlock returns the first code block of a language in a section of the manual.
+// codeBlock returns the first code block of a language in a section of the manual. Without a heading, it searches the introduction.
 func codeBlock(page, heading, language string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(got(moduleRoot()), "docs", page))
 	if err != nil {
 		return "", err
 	}
-	_, section, _ := strings.Cut(string(text), "\n## "+heading+"\n")
+	section := string(text)
+	if heading != "" {
+		_, section, _ = strings.Cut(section, "\n## "+heading+"\n")
+	}
 	section, _, _ = strings.Cut(section, "\n## ")
 	_, block, _ := strings.Cut(section, "```"+language+"\n")
 	block, _, found := strings.Cut(block, "```")

@@ -9,10 +9,8 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -24,6 +22,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
+
+const clientTLSPage = "operations/client-tls.md"
 
 // companyIssuer is the Issuer that the manual assumes, with a self-signed CA.
 const companyIssuer = `
@@ -48,9 +48,9 @@ var _ = Describe("cert-manager", Ordered, Label("cert-manager", "tls"), func() {
 
 	It("issues and renews the manual's certificate, which the members serve without a restart", Label("certificate-renewal"), func(ctx SpecContext) {
 		authority, documented := zk.startCertManager(ctx), zk.object()
-		must(yaml.UnmarshalStrict([]byte(clientTLSRecipe("apiVersion: zkensemble.dev/")), documented))
+		must(yaml.UnmarshalStrict([]byte(got(codeBlock(clientTLSPage, "", "yaml"))), documented))
 		zk.spec.TLS = documented.Spec.TLS
-		zk.kubectlWith(ctx, "", zk.withOwnDNSNames(clientTLSRecipe("apiVersion: cert-manager.io/")), "apply", "-f", "-")
+		zk.kubectlWith(ctx, "", zk.withOwnDNSNames(got(codeBlock(clientTLSPage, "Server certificate", "yaml"))), "apply", "-f", "-")
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, reloadTimeout)
 		first, before := zk.awaitCertificateServed(ctx, authority), zk.pods(ctx)
@@ -73,15 +73,6 @@ var _ = Describe("cert-manager", Ordered, Label("cert-manager", "tls"), func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(3*reloadTimeout))
 })
-
-// clientTLSRecipe returns the first YAML block of the page on client TLS that starts with prefix.
-func clientTLSRecipe(prefix string) string {
-	GinkgoHelper()
-	page := got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs/operations/client-tls.md")))
-	block := regexp.MustCompile("```yaml\n(" + regexp.QuoteMeta(prefix) + "[^`]+)").FindSubmatch(page)
-	Expect(block).NotTo(BeNil(), "a block that starts with %q", prefix)
-	return string(block[1])
-}
 
 // withOwnDNSNames moves a manifest's DNS names from the namespace default to that of the ensemble.
 func (e *Ensemble) withOwnDNSNames(manifest string) string {
