@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -38,6 +39,7 @@ type idleRecord struct {
 	restarts int32         // of the container at that time
 	waited   time.Duration // in this container
 	inVain   time.Duration // while a quorum was possible
+	joining  time.Time     // since when it has only waited or synchronized; zero if it does neither
 	stuck    bool          // inVain has reached the limit, even if the evidence for a short limit is gone
 }
 
@@ -68,9 +70,10 @@ func (t *idleTracker) update(snap *state.Snapshot, timeout time.Duration, now ti
 		}
 		waits := waitsForQuorum(m)
 		r := before[m.LivePod.UID].next(now, waits, waits && (possible || agentWaits(m)), restarts(m.LivePod))
+		r = r.withJoining(waits || m.Diagnosis().Reason == agentapi.Synchronizing)
 		stuckOnRevision := r.inVain >= StuckAfter && (explained || suspectsRevision(m))
 		r.stuck = r.stuck || r.inVain >= timeout || stuckOnRevision
-		m.Idleness, m.WaitedForQuorum, m.ShutOut = r.idleness(), r.waited, wasShutOut(snap, m, timeout)
+		m.Idleness, m.JoiningFor, m.ShutOut = r.idleness(), r.joiningFor(), wasShutOut(snap, m, timeout)
 		after[m.LivePod.UID] = r
 	}
 	t.Set(snap.Ensemble.UID, after)
@@ -84,7 +87,7 @@ func (r idleRecord) next(now time.Time, waits, counts bool, restarts int32) idle
 	}
 	switch {
 	case restarts != r.restarts:
-		r.waited = 0
+		r.waited, r.joining = 0, time.Time{}
 	case r.waits && waits:
 		r.waited += elapsed
 	}
@@ -94,6 +97,19 @@ func (r idleRecord) next(now time.Time, waits, counts bool, restarts int32) idle
 	r.seen, r.waits, r.counts, r.restarts = now, waits, counts, restarts
 	return r
 }
+
+// withJoining records whether the server tried to join a quorum at the last observation.
+func (r idleRecord) withJoining(tries bool) idleRecord {
+	switch {
+	case !tries:
+		r.joining = time.Time{}
+	case r.joining.IsZero():
+		r.joining = r.seen
+	}
+	return r
+}
+
+func (r idleRecord) joiningFor() time.Duration { return r.seen.Sub(cmp.Or(r.joining, r.seen)) }
 
 // idleness returns the planner's view of the record.
 func (r idleRecord) idleness() plan.Idleness {

@@ -83,8 +83,8 @@ func couldJoin(snap *state.Snapshot, m *state.Member, stall agentapi.Stall) bool
 	})
 }
 
-// isNewToElection reports whether a server has waited for a quorum for less than the limit, according to both its agent
+// isNewToElection reports whether a server has tried to join a quorum for less than the limit, according to both its agent
 // and this process. Its vote may be about to elect the server that would be restarted.
 func isNewToElection(m *state.Member, limit time.Duration) bool {
-	return waitsForQuorum(m) && m.ReportedProgress().Stall.Reason == "" && m.WaitedForQuorum < limit
+	return waitsForQuorum(m) && m.ReportedProgress().Stall.Reason == "" && m.JoiningFor < limit
 }

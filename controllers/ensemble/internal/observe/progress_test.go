@@ -26,7 +26,10 @@ func TestCouldJoin_WaitsForAVoterThatEntersTheElection(t *testing.T) {
 	loading := func(m *state.Member) {
 		m.Report.NotServing, m.Report.Agent.Diagnosis = false, &agentapi.Diagnosis{Reason: agentapi.Loading}
 	}
-	synchronizing := func(m *state.Member) { m.Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: agentapi.Synchronizing} }
+	diagnosed := func(reason agentapi.Reason) func(*state.Member) {
+		return func(m *state.Member) { m.Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: reason} }
+	}
+	reloading, synchronizing := diagnosed(agentapi.Reloading), diagnosed(agentapi.Synchronizing)
 	electing := func(*state.Member) {}
 	down := func(m *state.Member) { m.Health, m.Report.NotServing, m.Report.Agent = plan.Down, false, nil }
 	restarted := func(m *state.Member) {
@@ -40,10 +43,11 @@ func TestCouldJoin_WaitsForAVoterThatEntersTheElection(t *testing.T) {
 		"it has just loaded":             {periods: []period{{time.Minute, loading}, {time.Second, electing}}},
 		"the election is slow":           {periods: []period{{time.Minute, loading}, {limit, electing}}},
 		"it restarted after a long wait": {periods: []period{{time.Minute, notJoining}, {time.Second, restarted}}},
+		"it reloaded after a long wait":  {periods: []period{{time.Minute, notJoining}, {time.Second, reloading}, {time.Second, electing}}},
 		"it has had the limit":           {[]period{{time.Minute, loading}, {limit + time.Second, electing}}, true},
 		"its agent reports the limit":    {[]period{{time.Second, notJoining}}, true},
 		"it stays down":                  {[]period{{time.Second, down}}, true},
-		"it keeps trying to synchronize": {[]period{{limit, electing}, {time.Minute, synchronizing}, {2 * time.Second, electing}}, true},
+		"it keeps trying to synchronize": {[]period{{time.Minute, synchronizing}, {time.Second, electing}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -32,8 +32,8 @@ type Member struct {
 	LastUnsaved agentapi.DeletedFiles
 	// UnchangedFor is how long this process has observed the member in its current state.
 	UnchangedFor time.Duration
-	// WaitedForQuorum is how long this process has observed the server wait for a quorum, since it started or last served.
-	WaitedForQuorum time.Duration
+	// JoiningFor is how long this process has observed the server try to join a quorum, since it last served or loaded its data.
+	JoiningFor time.Duration
 	// RecentRestarts is the number of container restarts that this process has observed since the server last
 	// served, or the total number if it never served.
 	RecentRestarts int32
