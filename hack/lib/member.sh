@@ -109,11 +109,16 @@ stop_thread() {
 
 # stop_threads NAME LINES stops some threads of a name, of which Linux keeps 15 characters.
 # LINES is a sed address in the list of matching threads, oldest first.
+# It waits up to 10 s for one, because a pool starts its threads with its first requests.
 stop_threads() {
-  local tids tid
+  local tids tid deadline=$((SECONDS + 10))
   find_server
-  mapfile -t tids < <(ps -L -o tid=,comm= -p "${server[0]}" | awk -v name="${1:0:15}" 'index($2, name) == 1 { print $1 }' | sed -n "$2p")
-  ((${#tids[@]})) || fail "there is no such thread"
+  while :; do
+    mapfile -t tids < <(ps -L -o tid=,comm= -p "${server[0]}" | awk -v name="${1:0:15}" 'index($2, name) == 1 { print $1 }' | sed -n "$2p")
+    ((${#tids[@]} == 0)) || break
+    ((SECONDS < deadline)) || fail "there is no such thread"
+    sleep 0.2
+  done
   for tid in "${tids[@]}"; do
     stop_thread "$tid"
   done
