@@ -69,8 +69,7 @@ func (t *idleTracker) update(snap *state.Snapshot, timeout time.Duration, now ti
 			continue
 		}
 		waits := waitsForQuorum(m)
-		r := before[m.LivePod.UID].next(now, waits, waits && (possible || agentWaits(m)), restarts(m.LivePod))
-		r = r.withJoining(waits || m.Diagnosis().Reason == agentapi.Synchronizing)
+		r := before[m.LivePod.UID].next(now, waits, waits && (possible || agentWaits(m)), restarts(m.LivePod)).withJoining(m)
 		stuckOnRevision := r.inVain >= StuckAfter && (explained || suspectsRevision(m))
 		r.stuck = r.stuck || r.inVain >= timeout || stuckOnRevision
 		m.Idleness, m.JoiningFor, m.ShutOut = r.idleness(), r.joiningFor(), wasShutOut(snap, m, timeout)
@@ -99,9 +98,9 @@ func (r idleRecord) next(now time.Time, waits, counts bool, restarts int32) idle
 }
 
 // withJoining records whether the server tried to join a quorum at the last observation.
-func (r idleRecord) withJoining(tries bool) idleRecord {
+func (r idleRecord) withJoining(m *state.Member) idleRecord {
 	switch {
-	case !tries:
+	case !r.waits && m.Diagnosis().Reason != agentapi.Synchronizing:
 		r.joining = time.Time{}
 	case r.joining.IsZero():
 		r.joining = r.seen
