@@ -33,12 +33,29 @@ func electingVoters() *state.Snapshot {
 	return snap
 }
 
+// period is a time in which every observation of the members has the same change.
+type period struct {
+	length time.Duration
+	change func(members []state.Member)
+}
+
+// observePeriods updates a new tracker once a second, and returns the last snapshot.
+func observePeriods(periods []period, newSnapshot func() *state.Snapshot) *state.Snapshot {
+	var tracker idleTracker
+	var snap *state.Snapshot
+	now := time.Now()
+	for _, p := range periods {
+		for end := now.Add(p.length); now.Before(end); now = now.Add(time.Second) {
+			snap = newSnapshot()
+			p.change(snap.Members)
+			tracker.update(snap, outageTimeout, now)
+		}
+	}
+	return snap
+}
+
 func TestOnlyALastingOutageMakesAMemberStuck(t *testing.T) {
 	t.Parallel()
-	type period struct {
-		length time.Duration
-		change func(members []state.Member)
-	}
 	electing := func([]state.Member) {}
 	diagnosed := func(reason agentapi.Reason) func([]state.Member) {
 		return func(m []state.Member) { m[1].Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: reason} }
@@ -69,16 +86,7 @@ func TestOnlyALastingOutageMakesAMemberStuck(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var tracker idleTracker
-			var snap *state.Snapshot
-			now := time.Now()
-			for _, p := range c.periods {
-				for end := now.Add(p.length); now.Before(end); now = now.Add(time.Second) {
-					snap = electingVoters()
-					p.change(snap.Members)
-					tracker.update(snap, outageTimeout, now)
-				}
-			}
+			snap := observePeriods(c.periods, electingVoters)
 			if got := snap.Members[0].Idleness; got != c.want {
 				t.Errorf("the idleness is %d, want %d", got, c.want)
 			}

@@ -16,24 +16,25 @@ import (
 func TestCouldJoin_WaitsForAVoterThatEntersTheElection(t *testing.T) {
 	t.Parallel()
 	const limit = 20 * time.Second
-	type period struct {
-		length time.Duration
-		third  func(*state.Member)
+	stall := agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NotJoining}, LimitSeconds: int32(limit / time.Second)}
+	twoNotJoining := func() *state.Snapshot {
+		snap := electingVoters()
+		snap.MembersRecord = &corev1.ConfigMap{}
+		snap.Members[0].Report.Agent.Progress.Stall, snap.Members[1].Report.Agent.Progress.Stall = stall, stall
+		return snap
 	}
-	notJoining := func(m *state.Member) {
-		m.Report.Agent.Progress.Stall = agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NotJoining}, LimitSeconds: int32(limit / time.Second)}
+	notJoining := func(m []state.Member) { m[2].Report.Agent.Progress.Stall = stall }
+	loading := func(m []state.Member) {
+		m[2].Report.NotServing, m[2].Report.Agent.Diagnosis = false, &agentapi.Diagnosis{Reason: agentapi.Loading}
 	}
-	loading := func(m *state.Member) {
-		m.Report.NotServing, m.Report.Agent.Diagnosis = false, &agentapi.Diagnosis{Reason: agentapi.Loading}
-	}
-	diagnosed := func(reason agentapi.Reason) func(*state.Member) {
-		return func(m *state.Member) { m.Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: reason} }
+	diagnosed := func(reason agentapi.Reason) func([]state.Member) {
+		return func(m []state.Member) { m[2].Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: reason} }
 	}
 	reloading, synchronizing := diagnosed(agentapi.Reloading), diagnosed(agentapi.Synchronizing)
-	electing := func(*state.Member) {}
-	down := func(m *state.Member) { m.Health, m.Report.NotServing, m.Report.Agent = plan.Down, false, nil }
-	restarted := func(m *state.Member) {
-		m.LivePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: workload.ServerContainer, RestartCount: 1}}
+	electing := func([]state.Member) {}
+	down := func(m []state.Member) { m[2].Health, m[2].Report.NotServing, m[2].Report.Agent = plan.Down, false, nil }
+	restarted := func(m []state.Member) {
+		m[2].LivePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: workload.ServerContainer, RestartCount: 1}}
 	}
 	for name, c := range map[string]struct {
 		periods []period
@@ -51,19 +52,7 @@ func TestCouldJoin_WaitsForAVoterThatEntersTheElection(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var tracker idleTracker
-			var snap *state.Snapshot
-			now := time.Now()
-			for _, p := range c.periods {
-				for end := now.Add(p.length); now.Before(end); now = now.Add(time.Second) {
-					snap = electingVoters()
-					snap.MembersRecord = &corev1.ConfigMap{}
-					notJoining(&snap.Members[0])
-					notJoining(&snap.Members[1])
-					p.third(&snap.Members[2])
-					tracker.update(snap, outageTimeout, now)
-				}
-			}
+			snap := observePeriods(c.periods, twoNotJoining)
 			if got := progressOf(snap, &snap.Members[0]).NotJoining; got != c.restart {
 				t.Errorf("the first voter may be restarted: %t, want %t", got, c.restart)
 			}
