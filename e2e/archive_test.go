@@ -38,11 +38,13 @@ const (
 	secretKey = "secret-of-the-archive"
 )
 
+const claimSize = "256Mi"
+
 const claimManifest = `
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: store}
-spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: ` + claimSize + `}}}
 `
 
 // storeManifest runs an S3 server with TLS and the bucket "backups". Mounts create its two directories, because the image has no mkdir.
@@ -86,10 +88,16 @@ type s3Server struct {
 
 func startS3(ctx context.Context) s3Server {
 	GinkgoHelper()
+	return startS3OfSize(ctx, claimSize)
+}
+
+// startS3OfSize starts a store on a volume of the given size, which the test cluster enforces.
+func startS3OfSize(ctx context.Context, size string) s3Server {
+	GinkgoHelper()
 	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(certs.New("company"))
 	host, image := "s3."+s3.Namespace+".svc", strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
 	must(s3.storeCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host, "localhost"))))
-	s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
+	s3.kubectlWith(ctx, "", strings.Replace(fmt.Sprintf(storeManifest, image), claimSize, size, 1), "apply", "-f", "-")
 	s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
 	s3.authority, s3.bucket.S3 = company.PEM, &v1alpha1.S3Store{
 		Bucket: "backups", Prefix: "e2e", Endpoint: "https://" + host + ":7070", PathStyle: true, CredentialsSecret: "s3", CASecret: "s3-authority",

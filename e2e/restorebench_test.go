@@ -31,7 +31,10 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 		return
 	}
 	It("is measured in place and for a new ensemble", func(ctx SpecContext) {
-		folder, s3, roomy := pluginFolder(), startS3(ctx), sizedFor(megabytes)
+		rounds := setting("E2E_BENCH_ROUNDS", "3", strconv.Atoi)
+		// Each round can add a base backup, its logs, and the parts of an upload.
+		s3 := startS3OfSize(ctx, fmt.Sprint(256+4*megabytes*rounds, "Mi"))
+		folder, roomy := pluginFolder(), sizedFor(megabytes)
 		zk := Unwatched(NewNamespace(ctx, "measured"), "zk", roomy, ArchivedTo(s3.bucket))
 		zk.spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
 		must(errors.Join(zk.Create(ctx), zk.startIdleProbe(ctx)))
@@ -49,9 +52,11 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 			Await(ctx, 10*time.Minute, "the store has "+path, zk.storeHas(fmt.Sprintf("%#x", got(zk.CreateZnode(ctx, 0, path, "")).Czxid)))
 		}
 		// A write that precedes the first base backup is no recovery point.
-		zk.kubectl(ctx, "kubectl wait --for=condition=BackedUp --timeout=15m zke/zk")
+		Await(ctx, 15*time.Minute, "the first base backup is stored", func(ctx context.Context) error {
+			return zk.says(ctx, v1alpha1.ConditionBackedUp, "True")
+		})
 		awaitBackedUp("/first")
-		for left := setting("E2E_BENCH_ROUNDS", "3", strconv.Atoi); left > 0; left-- {
+		for left := rounds; left > 0; left-- {
 			outage := make(chan string, 1)
 			go func() {
 				var out strings.Builder
