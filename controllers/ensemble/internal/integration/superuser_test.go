@@ -3,15 +3,19 @@ package integration
 import (
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -140,6 +144,29 @@ func TestLeaderWithOutdatedSuperuserIsRestarted(t *testing.T) {
 	h.AwaitSettled(e)
 }
 
+// watchForUnready returns a function that reports whether Ready has been false with the reason since this call.
+// Under a controller manager, a reason can last less than the interval of a poll.
+func (h *harness) watchForUnready(reason string) func() bool {
+	h.Helper()
+	c, err := client.NewWithWatch(h.Account, client.Options{Scheme: simulator.Scheme})
+	h.Must(err)
+	changes, err := c.Watch(h.Context(), &v1alpha1.ZooKeeperEnsembleList{}, client.InNamespace(h.Namespace))
+	h.Must(err)
+	h.Cleanup(changes.Stop)
+	var seen atomic.Bool
+	go func() {
+		for change := range changes.ResultChan() {
+			if e, ok := change.Object.(*v1alpha1.ZooKeeperEnsemble); ok {
+				ready := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionReady)
+				if ready != nil && ready.Status == metav1.ConditionFalse && ready.Reason == reason {
+					seen.Store(true)
+				}
+			}
+		}
+	}()
+	return seen.Load
+}
+
 func TestSuperuserSecretIsNeverOverwritten(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
@@ -155,10 +182,9 @@ func TestSuperuserSecretIsNeverOverwritten(t *testing.T) {
 	if before.UID != after.UID || before.ResourceVersion != after.ResourceVersion {
 		t.Error("a second operator must leave the Secret as it is")
 	}
+	restarting := h.watchForUnready(v1alpha1.ReasonRestartingMember)
 	h.Must(h.Delete(t.Context(), &after))
-	h.Eventually("the new superuser makes the members outdated", func() bool {
-		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonRestartingMember
-	})
+	h.Eventually("the new superuser makes the members outdated", restarting)
 	h.AwaitSettled(e)
 	if before := h.Servers.Reconfigs(); before != 0 {
 		t.Fatalf("nobody asked for another membership, and it was changed %d times", before)
