@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -92,6 +93,18 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 			}
 		})
 	}
+	t.Run("a power loss keeps the new epoch", func(t *testing.T) {
+		e := startCrashingEnsemble(t, zkserver.Newest, "")
+		for range 5 { // the fsync of another file can also save the epoch
+			e.all[0].awaitWrites(e.load, 20)
+			before := e.majorityEpoch()
+			e.inject(electionCrash{"leading - broadcast", [3]bool{true, true, true}, true})
+			if after := e.majorityEpoch(); after <= before {
+				t.Fatalf("a leader served after the epoch %d, but a majority of the volumes has only %d", before, after)
+			}
+			require.NoError(t, e.restartAndCompare())
+		}
+	})
 	t.Run("a power loss discards unsynced writes", func(t *testing.T) {
 		e := startCrashingEnsemble(t, zkserver.Newest, "forceSync=no\n")
 		var err error
@@ -161,6 +174,20 @@ export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, cla
 	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true, Dial: e.dial})
 	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
 	return e
+}
+
+// majorityEpoch returns the highest currentEpoch that two of the three volumes have reached.
+func (e *crashingEnsemble) majorityEpoch() int {
+	var epochs []int
+	for _, m := range e.all {
+		text, err := os.ReadFile(filepath.Join(m.path("data"), "version-2", "currentEpoch"))
+		require.NoError(e.t, err)
+		epoch, err := strconv.Atoi(string(text))
+		require.NoError(e.t, err)
+		epochs = append(epochs, epoch)
+	}
+	slices.Sort(epochs)
+	return epochs[1]
 }
 
 // dial keeps clients from the frozen leader. Its kernel would accept them, and they would wait two minutes for the handshake.

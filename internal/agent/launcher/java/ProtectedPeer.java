@@ -1,5 +1,6 @@
 package dev.zkensemble.launcher;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -204,5 +205,25 @@ final class ProtectedPeer extends QuorumPeer {
         }
         database.clearHistoryIfBehind();
         super.setCurrentEpoch(epoch);
+        if (hasStoredElectedHistory()) {
+            syncEpochFile(CURRENT_EPOCH_FILENAME);
+        }
+    }
+
+    /** Older releases log a DIFF after they set the epoch. With the epoch but not that history, a server could win an election. */
+    private boolean hasStoredElectedHistory() {
+        Vote elected = getCurrentVote();
+        return elected == null || Math.max(database.getDataTreeLastProcessedZxid(), database.syncedZxid()) >= elected.getZxid();
+    }
+
+    @Override
+    public void setAcceptedEpoch(long epoch) throws IOException {
+        super.setAcceptedEpoch(epoch);
+        syncEpochFile(ACCEPTED_EPOCH_FILENAME);
+    }
+
+    /** ZooKeeper renames the file without syncing its folder, so a power loss could revert an epoch that the server has acknowledged. */
+    private void syncEpochFile(String name) throws IOException {
+        AtomicSnapshots.fsyncFolderOf(new File(getTxnFactory().getSnapDir(), name));
     }
 }
