@@ -1,5 +1,6 @@
 package dev.zkensemble.launcher;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ class ProtectedDatabase extends HistoryDatabase {
     private volatile long synced;
     /** The last zxid that was applied to the tree since it was loaded or {@link #snapshotWritten}, or 0. */
     private volatile long applied;
+    private volatile boolean loadedFilesSynced;
     /** Why a write to the log has failed, or null. Its file or buffer may then hold part of a record. */
     private volatile Throwable logFailure;
     /** The zxid of the tree that the current SNAP has replaced, or 0. */
@@ -65,7 +67,27 @@ class ProtectedDatabase extends HistoryDatabase {
             System.err.println("A file was deleted, so the server exits instead of loading the others");
             ServiceUtils.requestSystemExit(ExitCode.UNEXPECTED_ERROR.getValue());
         }
-        return super.loadDataBase();
+        long zxid = super.loadDataBase();
+        // A killed process can leave data that is only in the page cache.
+        File snapshot = snapLog.findMostRecentSnapshot();
+        loadedFilesSynced = snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0));
+        return zxid;
+    }
+
+    boolean loadedFilesAreSynced() {
+        return loadedFilesSynced;
+    }
+
+    static boolean sync(File... files) {
+        for (File file : files) {
+            try {
+                AtomicSnapshots.fsync(file);
+            } catch (IOException e) {
+                System.err.println("Cannot sync " + file + ", so this server writes a snapshot when it is elected: " + e);
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Is called when SNAP, TRUNC or an election has ended with a snapshot. */

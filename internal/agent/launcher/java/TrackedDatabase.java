@@ -7,12 +7,9 @@ import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.util.ZxidUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A database that knows whether its files contain exactly its tree. See docs/design/elections.md. */
 final class TrackedDatabase extends ProtectedDatabase {
-    private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
     private static final long UNKNOWN = Long.MIN_VALUE;
     /** With fewer znodes, a young collection takes well under 100 ms. */
     private static final int LARGE_TREE = 50_000;
@@ -32,12 +29,10 @@ final class TrackedDatabase extends ProtectedDatabase {
         super.clear();
     }
 
-    /** A killed process can leave data that is only in the page cache. */
     @Override
     public long loadDataBase() throws IOException {
         long zxid = super.loadDataBase();
-        File snapshot = snapLog.findMostRecentSnapshot();
-        stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
+        stored.set(loadedFilesAreSynced() ? zxid : UNKNOWN);
         // Otherwise the next young collections copy the loaded znodes, and stop writes while another member restarts.
         // A later load follows TRUNC, and the quorum may be waiting for it.
         if (base == UNKNOWN && getNodeCount() >= LARGE_TREE) {
@@ -99,17 +94,5 @@ final class TrackedDatabase extends ProtectedDatabase {
     /** Reports whether a restart would load the current tree, provided that {@link #commit} is called first. */
     boolean isStored() {
         return isInitialized() && stored.get() == getDataTreeLastProcessedZxid();
-    }
-
-    private static boolean sync(File... files) {
-        for (File file : files) {
-            try {
-                AtomicSnapshots.fsync(file);
-            } catch (IOException e) {
-                LOG.warn("Cannot sync {}, so this server writes a snapshot when it is elected: {}", file, e.toString());
-                return false;
-            }
-        }
-        return true;
     }
 }
