@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -25,6 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -177,13 +177,14 @@ export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, cla
 }
 
 // majorityEpoch returns the highest currentEpoch that two of the three volumes have reached.
-func (e *crashingEnsemble) majorityEpoch() int {
-	var epochs []int
+func (e *crashingEnsemble) majorityEpoch() int64 {
+	var epochs []int64
 	for _, m := range e.all {
-		text, err := os.ReadFile(filepath.Join(m.path("data"), "version-2", "currentEpoch"))
+		epoch, err := datadir.ReadEpoch(filepath.Join(m.Files(), datadir.CurrentEpoch), -1)
 		require.NoError(e.t, err)
-		epoch, err := strconv.Atoi(string(text))
-		require.NoError(e.t, err)
+		if epoch < 0 {
+			e.t.Fatalf("zk-%d has no currentEpoch", m.ordinal)
+		}
 		epochs = append(epochs, epoch)
 	}
 	slices.Sort(epochs)
