@@ -24,7 +24,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -105,6 +104,12 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 			require.NoError(t, e.restartAndCompare())
 		}
 	})
+	t.Run("a power loss keeps the epochs after one without transactions", func(t *testing.T) {
+		checkEpochsAfterPowerLoss(t, zkserver.Newest, false)
+	})
+	t.Run("a power loss keeps the epochs of a follower that logs its DIFF late", func(t *testing.T) {
+		checkEpochsAfterPowerLoss(t, zkserver.Releases[0], true)
+	})
 	t.Run("a power loss discards unsynced writes", func(t *testing.T) {
 		e := startCrashingEnsemble(t, zkserver.Newest, "forceSync=no\n")
 		var err error
@@ -156,6 +161,15 @@ type crashingEnsemble struct {
 
 func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEnsemble {
 	t.Helper()
+	e := startEnsembleOnVolumes(t, release, properties)
+	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true, Dial: e.dial})
+	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
+	return e
+}
+
+// startEnsembleOnVolumes starts the members without the load.
+func startEnsembleOnVolumes(t *testing.T, release, properties string) *crashingEnsemble {
+	t.Helper()
 	spec := realSpec{release: release, properties: "syncLimit=4\nsnapCount=2000\nextendedTypesEnabled=true\n" + properties}
 	// A class data archive of the first start makes the hundreds of later ones cheaper.
 	classes, jars := t.TempDir(), zkserver.Jars(t, release)+"/*"
@@ -171,24 +185,17 @@ export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, cla
 	}
 	form(e.all)
 	zkserver.Run(t, "java", "-Xshare:dump", "-XX:SharedClassListFile="+classes+"/zk-1", "-XX:SharedArchiveFile="+classes+"/archive", "-cp", jars)
-	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true, Dial: e.dial})
-	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
 	return e
 }
 
-// majorityEpoch returns the highest currentEpoch that two of the three volumes have reached.
-func (e *crashingEnsemble) majorityEpoch() int64 {
-	var epochs []int64
-	for _, m := range e.all {
-		epoch, err := datadir.ReadEpoch(filepath.Join(m.Files(), datadir.CurrentEpoch), -1)
-		require.NoError(e.t, err)
-		if epoch < 0 {
-			e.t.Fatalf("zk-%d has no currentEpoch", m.ordinal)
-		}
-		epochs = append(epochs, epoch)
-	}
-	slices.Sort(epochs)
-	return epochs[1]
+// roles returns the leader and the other members.
+func (e *crashingEnsemble) roles() (*realPod, []*realPod) {
+	var index int
+	e.all[0].eventually("a server leads", func() bool {
+		index = slices.IndexFunc(e.all, func(m *realPod) bool { return m.Status().Mode == "leader" })
+		return index >= 0
+	})
+	return e.all[index], slices.Delete(slices.Clone(e.all), index, index+1)
 }
 
 // dial keeps clients from the frozen leader. Its kernel would accept them, and they would wait two minutes for the handshake.
@@ -202,12 +209,8 @@ func (e *crashingEnsemble) dial(network, address string, timeout time.Duration) 
 // inject ends the leadership with a crash, or with a freeze if the leader is to survive.
 func (e *crashingEnsemble) inject(crash electionCrash) {
 	e.all[0].awaitWrites(e.load, 20)
+	leader, others := e.roles()
 	var index int
-	e.all[0].eventually("a server leads", func() bool {
-		index = slices.IndexFunc(e.all, func(m *realPod) bool { return m.Status().Mode == "leader" })
-		return index >= 0
-	})
-	leader, others := e.all[index], slices.Delete(slices.Clone(e.all), index, index+1)
 	offsets := map[*realPod]int{others[0]: len(others[0].OutputFrom(0)), others[1]: len(others[1].OutputFrom(0))}
 	loggedBy := func(text string) int {
 		return slices.IndexFunc(others, func(m *realPod) bool { return strings.Contains(m.OutputFrom(offsets[m]), text) })

@@ -2,6 +2,7 @@ package dev.zkensemble.launcher;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.function.LongConsumer;
 import org.apache.zookeeper.server.NettyServerCnxnFactory;
 import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -56,9 +57,9 @@ final class HeapLimits {
         return new ThrottledLeader(peer, server, backlog, handlers);
     }
 
-    Follower follower(ProtectedDatabase database) throws IOException {
+    Follower follower(ProtectedDatabase database, LongConsumer proposals) throws IOException {
         backlog = new LocalBacklog(peer, database, true);
-        return LauncherLearners.follower(peer, database, backlog::received);
+        return LauncherLearners.follower(peer, database, backlog::received, proposals);
     }
 
     Observer observer(ProtectedDatabase database) throws IOException {

@@ -1,6 +1,7 @@
 package org.apache.zookeeper.server.quorum;
 
 import java.io.IOException;
+import java.util.function.LongConsumer;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -22,7 +23,8 @@ public final class LauncherLearners {
         return authorized;
     }
 
-    public static Follower follower(QuorumPeer peer, ZKDatabase database, Listener listener) throws IOException {
+    /** Unlike the listener, proposals also gets the zxids that arrive during the synchronization. */
+    public static Follower follower(QuorumPeer peer, ZKDatabase database, Listener listener, LongConsumer proposals) throws IOException {
         FollowerZooKeeperServer server = new FollowerZooKeeperServer(peer.getTxnFactory(), peer, database) {
             @Override
             public boolean authWriteRequest(Request request) {
@@ -30,6 +32,14 @@ public final class LauncherLearners {
             }
         };
         return new Follower(peer, server) {
+            @Override
+            protected void readPacket(QuorumPacket packet) throws IOException {
+                super.readPacket(packet);
+                if (packet.getType() == Leader.PROPOSAL) {
+                    proposals.accept(packet.getZxid());
+                }
+            }
+
             @Override
             protected void processPacket(QuorumPacket packet) throws Exception {
                 super.processPacket(packet);

@@ -31,7 +31,7 @@ final class Linkage {
         {"persistence.FileSnap", "serializeZxidDigest", "deserializeZxidDigest"},
         {"persistence.FileTxnSnapLog", "serialize"},
         {"quorum.Leader", "loadData", "setAcceptedEpoch", "setCurrentEpoch", "setZabState"},
-        {"quorum.Learner", "deserializeSnapshot", "truncateLog", "setSyncMode", "setAcceptedEpoch", "setCurrentEpoch", "getLastLoggedZxid"},
+        {"quorum.Learner", "readPacket", "deserializeSnapshot", "truncateLog", "setSyncMode", "setAcceptedEpoch", "setCurrentEpoch", "getLastLoggedZxid"},
         {"quorum.LearnerHandler", "isTxnLogSyncEnabled", "waitForEpochAck", "processAck"},
         {"quorum.ProposalRequestProcessor", "propose"},
         {"quorum.QuorumPeer", "makeLeader", "makeFollower", "makeObserver", "setLeader", "setFollower", "setObserver", "loadDataBase"},

@@ -25,6 +25,7 @@ class ProtectedDatabase extends HistoryDatabase {
     private static final boolean CACHES_LOG_POSITION =
             Arrays.stream(FileTxnLog.class.getDeclaredFields()).anyMatch(field -> field.getName().equals("filePosition"));
 
+    private final EpochFiles epochFiles;
     /** The last zxid that was appended to the log since the tree was loaded, or 0. */
     private volatile long logged;
     /** The same, at the last fsync. */
@@ -42,6 +43,7 @@ class ProtectedDatabase extends HistoryDatabase {
 
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
+        epochFiles = new EpochFiles(files);
     }
 
     @Override
@@ -83,7 +85,7 @@ class ProtectedDatabase extends HistoryDatabase {
             try {
                 AtomicSnapshots.fsync(file);
             } catch (IOException e) {
-                System.err.println("Cannot sync " + file + ", so this server writes a snapshot when it is elected: " + e);
+                System.err.println("Cannot sync " + file + ", so this server does not rely on it after a power loss: " + e);
                 return false;
             }
         }
@@ -148,6 +150,19 @@ class ProtectedDatabase extends HistoryDatabase {
         long appended = logged;
         writeLog(super::commit);
         synced = appended;
+        epochFiles.stored(appended);
+    }
+
+    EpochFiles epochFiles() {
+        return epochFiles;
+    }
+
+    /** Is called after currentEpoch was written. The epoch must not outlive loaded files that may be only in the page cache. */
+    void syncEpochWhenStored(long zxid) throws IOException {
+        if (loadedFilesSynced) {
+            epochFiles.syncWhenStored(zxid);
+            epochFiles.stored(Math.max(getDataTreeLastProcessedZxid(), synced));
+        }
     }
 
     long syncedZxid() {

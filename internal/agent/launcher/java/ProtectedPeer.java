@@ -1,6 +1,5 @@
 package dev.zkensemble.launcher;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -35,6 +34,8 @@ final class ProtectedPeer extends QuorumPeer {
     private volatile boolean hasServed;
     private volatile boolean syncWritesSnapshot;
     private Vote lastElected;
+    /** The last zxid that the current leader has sent to this follower, or 0. Only the peer's thread uses it. */
+    private long lastProposal;
 
     ProtectedPeer() throws SaslException {}
 
@@ -118,7 +119,7 @@ final class ProtectedPeer extends QuorumPeer {
 
     @Override
     protected Follower makeFollower(FileTxnSnapLog files) throws IOException {
-        return heap.follower(database);
+        return heap.follower(database, zxid -> lastProposal = zxid);
     }
 
     @Override
@@ -148,6 +149,7 @@ final class ProtectedPeer extends QuorumPeer {
     private void changeRole(Runnable change) {
         ZooKeeperServer ended = getActiveServer();
         change.run();
+        lastProposal = 0;
         try {
             heap.setServer(getActiveServer());
             if (ended != null) {
@@ -205,25 +207,12 @@ final class ProtectedPeer extends QuorumPeer {
         }
         database.clearHistoryIfBehind();
         super.setCurrentEpoch(epoch);
-        if (hasStoredElectedHistory()) {
-            syncEpochFile(CURRENT_EPOCH_FILENAME);
-        }
-    }
-
-    /** Older releases log a DIFF after they set the epoch. With the epoch but not that history, a server could win an election. */
-    private boolean hasStoredElectedHistory() {
-        Vote elected = getCurrentVote();
-        return elected == null || Math.max(database.getDataTreeLastProcessedZxid(), database.syncedZxid()) >= elected.getZxid();
+        database.syncEpochWhenStored(lastProposal);
     }
 
     @Override
     public void setAcceptedEpoch(long epoch) throws IOException {
         super.setAcceptedEpoch(epoch);
-        syncEpochFile(ACCEPTED_EPOCH_FILENAME);
-    }
-
-    /** ZooKeeper renames the file without syncing its folder, so a power loss could revert an epoch that the server has acknowledged. */
-    private void syncEpochFile(String name) throws IOException {
-        AtomicSnapshots.fsyncFolderOf(new File(getTxnFactory().getSnapDir(), name));
+        database.epochFiles().sync();
     }
 }
