@@ -104,12 +104,9 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 			require.NoError(t, e.restartAndCompare())
 		}
 	})
-	t.Run("a power loss keeps the epochs after one without transactions", func(t *testing.T) {
-		checkEpochsAfterPowerLoss(t, zkserver.Newest, false)
-	})
-	t.Run("a power loss keeps the epochs of a follower that logs its DIFF late", func(t *testing.T) {
-		checkEpochsAfterPowerLoss(t, zkserver.Releases[0], true)
-	})
+	t.Run("a power loss keeps the epochs after one without transactions", lateFollower{release: zkserver.Newest}.checkEpochsAfterPowerLoss)
+	t.Run("a power loss keeps the epochs after a repair", lateFollower{release: zkserver.Newest, repaired: true}.checkEpochsAfterPowerLoss)
+	t.Run("a power loss keeps the epochs after a DIFF that is logged late", lateFollower{release: zkserver.Releases[0], missesWrite: true}.checkEpochsAfterPowerLoss)
 	t.Run("a power loss discards unsynced writes", func(t *testing.T) {
 		e := startCrashingEnsemble(t, zkserver.Newest, "forceSync=no\n")
 		var err error

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -10,25 +11,39 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir"
 )
 
-// checkEpochsAfterPowerLoss lets a follower miss one epoch, with or without a write, and cuts the power after the next election.
+// lateFollower describes a follower that misses one epoch.
+type lateFollower struct {
+	release     string
+	repaired    bool // its server has started without data
+	missesWrite bool // otherwise that epoch has no transaction
+}
+
+// checkEpochsAfterPowerLoss lets the follower miss that epoch, and cuts the power after the next election.
 // It pauses the agents and runs no workload, because a session is a transaction, and the fsync of another file could also save the epochs.
-func checkEpochsAfterPowerLoss(t *testing.T, release string, write bool) {
+func (f lateFollower) checkEpochsAfterPowerLoss(t *testing.T) {
 	t.Helper()
-	e := startEnsembleOnVolumes(t, release, "")
+	e := startEnsembleOnVolumes(t, f.release, "")
 	defer signalAll(syscall.SIGKILL, e.all...) // a paused agent would ignore SIGTERM
 	leader, followers := e.roles()
 	late := followers[0]
-	leader.create("/first")
+	late.create("/first")
+	if f.repaired {
+		late.awaitWatermark()
+		late.Stop()
+		require.NoError(t, os.Truncate(late.newestLog(), 0))
+		late.launch()
+		late.repair()
+	}
 	for _, m := range e.all {
 		m.Signal(syscall.SIGSTOP)
 	}
 	late.signalServer(syscall.SIGSTOP)
 	leader.electAgain(followers[1:])
-	if write {
+	if f.missesWrite {
 		leader.create("/missed")
 	}
 	leader.electAgain(followers)
-	if write {
+	if f.missesWrite {
 		late.expectNode("/missed")
 	}
 	signalAll(syscall.SIGSTOP, e.all...)

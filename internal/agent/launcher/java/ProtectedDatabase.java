@@ -14,6 +14,7 @@ import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
@@ -32,7 +33,8 @@ class ProtectedDatabase extends HistoryDatabase {
     private volatile long synced;
     /** The last zxid that was applied to the tree since it was loaded or {@link #snapshotWritten}, or 0. */
     private volatile long applied;
-    private volatile boolean loadedFilesSynced;
+    /** Whether the loaded files are synced, or the snapshot of the last {@link #snapshotWritten}. */
+    private volatile boolean baseSynced;
     /** Why a write to the log has failed, or null. Its file or buffer may then hold part of a record. */
     private volatile Throwable logFailure;
     /** The zxid of the tree that the current SNAP has replaced, or 0. */
@@ -72,15 +74,15 @@ class ProtectedDatabase extends HistoryDatabase {
         long zxid = super.loadDataBase();
         // A killed process can leave data that is only in the page cache.
         File snapshot = snapLog.findMostRecentSnapshot();
-        loadedFilesSynced = snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0));
+        baseSynced = snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0));
         return zxid;
     }
 
-    boolean loadedFilesAreSynced() {
-        return loadedFilesSynced;
+    boolean baseIsSynced() {
+        return baseSynced;
     }
 
-    static boolean sync(File... files) {
+    private static boolean sync(File... files) {
         for (File file : files) {
             try {
                 AtomicSnapshots.fsync(file);
@@ -92,9 +94,10 @@ class ProtectedDatabase extends HistoryDatabase {
         return true;
     }
 
-    /** Is called when SNAP, TRUNC or an election has ended with a snapshot. */
+    /** Is called when SNAP, TRUNC or an election has ended with a snapshot. ZooKeeper does not sync the one after TRUNC. */
     void snapshotWritten() {
         applied = 0;
+        baseSynced = sync(new File(snapLog.getSnapDir(), Util.makeSnapshotName(getDataTreeLastProcessedZxid())));
     }
 
     /**
@@ -157,9 +160,9 @@ class ProtectedDatabase extends HistoryDatabase {
         return epochFiles;
     }
 
-    /** Is called after currentEpoch was written. The epoch must not outlive loaded files that may be only in the page cache. */
+    /** Is called after currentEpoch was written. The epoch must not outlive files that may be only in the page cache. */
     void syncEpochWhenStored(long zxid) throws IOException {
-        if (loadedFilesSynced) {
+        if (baseSynced) {
             epochFiles.syncWhenStored(zxid);
             epochFiles.stored(Math.max(getDataTreeLastProcessedZxid(), synced));
         }

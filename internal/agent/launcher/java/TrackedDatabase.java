@@ -1,11 +1,9 @@
 package dev.zkensemble.launcher;
 
-import java.io.File;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
-import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.util.ZxidUtils;
 
 /** A database that knows whether its files contain exactly its tree. See docs/design/elections.md. */
@@ -32,7 +30,7 @@ final class TrackedDatabase extends ProtectedDatabase {
     @Override
     public long loadDataBase() throws IOException {
         long zxid = super.loadDataBase();
-        stored.set(loadedFilesAreSynced() ? zxid : UNKNOWN);
+        stored.set(baseIsSynced() ? zxid : UNKNOWN);
         // Otherwise the next young collections copy the loaded znodes, and stop writes while another member restarts.
         // A later load follows TRUNC, and the quorum may be waiting for it.
         if (base == UNKNOWN && getNodeCount() >= LARGE_TREE) {
@@ -42,12 +40,11 @@ final class TrackedDatabase extends ProtectedDatabase {
         return zxid;
     }
 
-    /** ZooKeeper does not sync the snapshot after TRUNC. */
     @Override
     void snapshotWritten() {
         super.snapshotWritten();
         long zxid = getDataTreeLastProcessedZxid();
-        stored.set(sync(new File(snapLog.getSnapDir(), Util.makeSnapshotName(zxid))) ? zxid : UNKNOWN);
+        stored.set(baseIsSynced() ? zxid : UNKNOWN);
         base = zxid;
     }
 
