@@ -31,10 +31,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 	for _, port := range ports {
 		open = append(open, *port.Name)
 	}
-	operator := []string{agentPort}
-	if in.offersTLS() {
-		operator = append(operator, tunnelPort)
-	}
+	operator := []string{agentPort, tunnelPort}
 	if len(e.Spec.Network.Clients) > 0 || in.Spreads {
 		open, closed = nil, open
 	}
@@ -50,6 +47,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 			WithPodSelector(metav1ac.LabelSelector().
 				WithMatchLabels(map[string]string{OperatorLabel: OperatorName}))))
 	}
+	rules = append(rules, ingress(tunnelPort).WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(shells(e.Name))))
 	if in.Source.isSelectable() {
 		rules = append(rules, sourceIngress(in.Source))
 	}
