@@ -13,6 +13,15 @@ type TLS struct {
 	Client *ClientTLS `json:"client,omitempty"`
 }
 
+// QuorumMode returns the effective quorum TLS mode, which is Required unless the spec disables it.
+// During a live migration, the members use plaintext in either mode.
+func (t TLS) QuorumMode() QuorumTLSMode {
+	if t.Quorum != nil && t.Quorum.Mode == QuorumTLSDisabled {
+		return QuorumTLSDisabled
+	}
+	return QuorumTLSRequired
+}
+
 // QuorumTLS configures mutual TLS between members, on the quorum and election ports.
 type QuorumTLS struct {
 	// mode is Required for TLS only, or Disabled for plaintext. Changing it takes three
