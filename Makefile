@@ -31,9 +31,9 @@ unit: ## Run all tests that need no cluster, with a real API server and etcd.
 test-kubernetes: ## Run the API, chart and version tests on older Kubernetes releases (needs micromamba or conda).
 	@hack/test-kubernetes.sh
 
-compat: ## Check that nothing released was removed or changed. make test includes this.
+compat: ## Check that stored data opens and documented use still works. make test includes this.
 	@hack/lib/test-tools.sh helm
-	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) ZK_TEST_STRICT=1 go test -count 1 ./internal/compatibility/releases
+	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) ZK_TEST_STRICT=1 go test -count 1 ./internal/compatibility/...
 
 e2e: ## Run all end-to-end shards in turn, one SHARD, or the specs that LABELS selects.
 	@hack/e2e.sh "$(LABELS)"

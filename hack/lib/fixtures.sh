@@ -8,6 +8,7 @@
 #   hack/lib/fixtures.sh 6514081 internal/plugin/data
 #   hack/lib/fixtures.sh 60633d7 internal/plugin/data
 #   hack/lib/fixtures.sh 33b2af9 internal/plugin/data
+#   hack/lib/fixtures.sh 7affe71 internal/plugin/data
 #
 # The second argument is the package of that commit into which testdata/writers/COMMIT_test.go is compiled.
 # Only a release gets the fixtures of a migration.

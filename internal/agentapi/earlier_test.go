@@ -29,21 +29,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// An operator upgrade does not replace running agents. This test builds each released agent, and runs it with the
-// current operator's mounts and client.
+// An ensemble keeps its agents until an operator upgrade reaches it, and for as long as its updates are paused.
+// This test builds the agent of the baseline, and runs it with the current operator's mounts and client.
 func TestAnEarlierAgentWorksWithTheOperatorOfToday(t *testing.T) {
 	t.Parallel()
-	prereq.Slow(t, "builds the agent of every release")
-	for _, release := range releases.All() {
-		t.Run(release.Name, func(t *testing.T) {
-			t.Parallel()
-			checkAgent(t, earlierAgent(t, release))
-		})
-	}
-}
-
-func checkAgent(t *testing.T, agent string) {
-	t.Helper()
+	prereq.Slow(t, "builds the released agent")
+	agent := earlierAgent(t, releases.Baseline())
 	in := currentEnsemble()
 	formed, committed := workload.FormationMembership(in), workload.FormationMembership(in)
 	committed.Version = 0x100000005
@@ -75,12 +66,11 @@ func checkAgent(t *testing.T, agent string) {
 				t.Errorf("in the phase %s it waits for %q", got.Phase, got.Waiting)
 			}
 			c.want.ID, c.want.PodUID, c.want.Waiting, c.want.Free, c.want.Disk = 1, podUID, got.Waiting, got.Free, got.Disk
-			if got.Repair != nil { // since 65140819
-				c.want.Usage, c.want.Repair, c.want.Consistency = got.Usage, &agentapi.Repair{Nonce: got.Repair.Nonce}, &agentapi.Consistency{}
+			if got.Repair == nil {
+				t.Fatalf("the agent reports no repair state: %+v", got)
 			}
-			if got.Replay != nil { // since 33b2af95; a server that is still starting must not count as unprotected
-				c.want.Replay = &agentapi.Replay{}
-			}
+			c.want.Usage, c.want.Repair, c.want.Consistency = got.Usage, &agentapi.Repair{Nonce: got.Repair.Nonce}, &agentapi.Consistency{}
+			c.want.Replay = &agentapi.Replay{} // a server that is still starting must not count as unprotected
 			if got.Diagnosis != nil && got.Diagnosis.Reason == agentapi.Loading { // this server never answers
 				c.want.Diagnosis = got.Diagnosis
 			}

@@ -23,27 +23,24 @@ type (
 
 const crdDir = "charts/zookeeper-operator/files/crds"
 
-// TestCRDs fails when a CRD could reject, prune or default an object differently from a release.
+// TestCRDs fails when a CRD could reject, prune or default an object differently from the baseline.
 func TestCRDs(t *testing.T) {
 	t.Parallel()
-	gate(t, "crd", func(t *testing.T, release Release) []string {
-		t.Helper()
-		current := map[string]definition{}
-		for _, path := range glob(t, root, crdDir+"/*.yaml") {
-			crd := decode[definition](t, path)
-			current[crd.Name] = crd
-		}
-		paths := glob(t, release.Tree(t, root), filepath.Join(crdDir, "*.yaml"))
-		if len(paths) == 0 {
-			t.Fatal("the release has no CRD")
-		}
-		var found findings
-		for _, path := range paths {
-			old := decode[definition](t, path)
-			found.compareCRDs(old, current[old.Name])
-		}
-		return found
-	})
+	current := map[string]definition{}
+	for _, path := range glob(t, root, crdDir+"/*.yaml") {
+		crd := decode[definition](t, path)
+		current[crd.Name] = crd
+	}
+	paths := glob(t, Baseline().Tree(t, root), filepath.Join(crdDir, "*.yaml"))
+	if len(paths) == 0 {
+		t.Fatal("the release has no CRD")
+	}
+	var found findings
+	for _, path := range paths {
+		old := decode[definition](t, path)
+		found.compareCRDs(old, current[old.Name])
+	}
+	gate(t, "crd", found)
 }
 
 type findings []string

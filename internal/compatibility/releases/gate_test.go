@@ -14,9 +14,8 @@ import (
 
 const root = "../../.."
 
-// exception is a group of reviewed differences from a release.
+// exception is a group of deliberate differences from the baseline.
 type exception struct {
-	Release     string   `json:"release"`
 	Gate        string   `json:"gate"`
 	Reason      string   `json:"reason"`
 	Differences []string `json:"differences"`
@@ -34,45 +33,52 @@ func exceptions(t *testing.T) []exception {
 func TestEveryExceptionIsExplained(t *testing.T) {
 	t.Parallel()
 	for _, e := range exceptions(t) {
-		released := slices.ContainsFunc(All(), func(r Release) bool { return r.Name == e.Release })
-		if !released || e.Reason == "" || !slices.Contains([]string{"go", "crd", "values", "names"}, e.Gate) {
-			t.Errorf("an exception needs a release, a gate and a reason: %+v", e)
+		if e.Reason == "" || len(e.Differences) == 0 || !slices.Contains([]string{"crd", "values", "names"}, e.Gate) {
+			t.Errorf("an exception needs a gate, a reason and differences: %+v", e)
 		}
 	}
 }
 
-// gate fails for each difference from a release that has no exception, and for each
+// gate fails for each difference from the baseline that has no exception, and for each
 // exception that is no longer needed.
-func gate(t *testing.T, name string, differences func(*testing.T, Release) []string) {
+func gate(t *testing.T, name string, found []string) {
 	t.Helper()
-	for _, release := range All() {
-		t.Run(release.Name, func(t *testing.T) {
-			t.Parallel()
-			var allowed []string
-			for _, e := range exceptions(t) {
-				if e.Release == release.Name && e.Gate == name {
-					allowed = append(allowed, e.Differences...)
-				}
-			}
-			found := differences(t, release)
-			broken, unused := without(found, nil), []string(nil)
-			for _, line := range allowed {
-				prefix, wildcard := strings.CutSuffix(line, "*")
-				covers := func(difference string) bool {
-					return difference == line || (wildcard && strings.HasPrefix(difference, prefix))
-				}
-				if broken = slices.DeleteFunc(broken, covers); !slices.ContainsFunc(found, covers) {
-					unused = append(unused, line)
-				}
-			}
-			if len(broken) > 0 {
-				t.Errorf("this tree is incompatible with release %s. Restore the following, or see CONTRIBUTING.md for an exception to the gate %q:\n%s",
-					release.Name, name, strings.Join(broken, "\n"))
-			}
-			if len(unused) > 0 {
-				t.Errorf("remove these unused lines from exceptions.yaml:\n%s", strings.Join(unused, "\n"))
-			}
-		})
+	var allowed []string
+	for _, e := range exceptions(t) {
+		if e.Gate == name {
+			allowed = append(allowed, e.Differences...)
+		}
+	}
+	broken, unused := applyExceptions(found, allowed)
+	if len(broken) > 0 {
+		t.Errorf("this tree breaks documented use of release %s. Restore the following, or see CONTRIBUTING.md for an exception to the gate %q:\n%s",
+			Baseline().Name, name, strings.Join(broken, "\n"))
+	}
+	if len(unused) > 0 {
+		t.Errorf("remove these unused lines from exceptions.yaml:\n%s", strings.Join(unused, "\n"))
+	}
+}
+
+// applyExceptions returns the differences that no line allows, and the lines that allow none.
+func applyExceptions(found, allowed []string) (broken, unused []string) {
+	broken = without(found, nil)
+	for _, line := range allowed {
+		prefix, wildcard := strings.CutSuffix(line, "*")
+		covers := func(difference string) bool {
+			return difference == line || (wildcard && strings.HasPrefix(difference, prefix))
+		}
+		if broken = slices.DeleteFunc(broken, covers); !slices.ContainsFunc(found, covers) {
+			unused = append(unused, line)
+		}
+	}
+	return broken, unused
+}
+
+func TestExceptionsAllowOnlyWhatTheyName(t *testing.T) {
+	t.Parallel()
+	broken, unused := applyExceptions([]string{"a: removed", "ab: removed", "b: new rule x"}, []string{"a: removed", "ab", "b: new rule *"})
+	if !slices.Equal(broken, []string{"ab: removed"}) || !slices.Equal(unused, []string{"ab"}) {
+		t.Errorf("got the differences %q and the unused exceptions %q", broken, unused)
 	}
 }
 

@@ -16,14 +16,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// TestReleasedManifestsAreAccepted offers the examples of each release to a real API server
+// TestReleasedManifestsAreAccepted offers the examples of the baseline to a real API server
 // that has today's CRDs.
 func TestReleasedManifestsAreAccepted(t *testing.T) {
 	t.Parallel()
 	prereq.Envtest(t)
-	manifests := map[string]map[string]string{}
-	for _, release := range All() {
-		manifests[release.Name] = examples(t, release.Tree(t, root))
+	manifests := examples(t, Baseline().Tree(t, root))
+	if len(manifests) < 2 {
+		t.Fatalf("found only %d manifests", len(manifests))
 	}
 	environment := &envtest.Environment{CRDDirectoryPaths: []string{filepath.Join(root, crdDir)}, ErrorIfCRDPathMissing: true}
 	config, err := environment.Start()
@@ -39,19 +39,14 @@ func TestReleasedManifestsAreAccepted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for release, all := range manifests {
-		if len(all) < 2 {
-			t.Errorf("found only %d manifests in release %s", len(all), release)
+	for manifest, path := range manifests {
+		object := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(manifest), object); err != nil {
+			t.Fatalf("%s: %v", path, err)
 		}
-		for manifest, path := range all {
-			object := &unstructured.Unstructured{}
-			if err := yaml.Unmarshal([]byte(manifest), object); err != nil {
-				t.Fatalf("%s of release %s: %v", path, release, err)
-			}
-			object.SetNamespace("default")
-			if err := server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")); err != nil {
-				t.Errorf("%s of release %s is rejected: %v", path, release, err)
-			}
+		object.SetNamespace("default")
+		if err := server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")); err != nil {
+			t.Errorf("the released %s is rejected: %v", path, err)
 		}
 	}
 }

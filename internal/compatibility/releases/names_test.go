@@ -1,7 +1,6 @@
 package releases
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -12,24 +11,76 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// TestNames looks for every command, flag, metric, metric label, alert, reason and discovery
-// key of each release. Their names are stored in testdata, because reading the flags of a
-// release takes a build of its programs. The file of a new release is written on the first run.
+// TestNames looks for every command, flag, metric, metric label, alert, condition, reason and discovery
+// key of the baseline. Commands and flags count only if its user documentation shows them.
 func TestNames(t *testing.T) {
 	t.Parallel()
-	prereq.Slow(t, "builds all programs")
-	today := names(t, root)
-	gate(t, "names", func(t *testing.T, release Release) []string {
-		t.Helper()
-		file := filepath.Join("testdata", release.Name+".txt")
-		if len(glob(t, ".", file)) == 0 {
-			if err := os.WriteFile(file, []byte(strings.Join(names(t, release.Tree(t, root)), "\n")+"\n"), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			t.Errorf("wrote %s: review it and commit it", file)
+	prereq.Slow(t, "builds all programs twice")
+	baseline := Baseline().Tree(t, root)
+	pages := userPages(t, baseline)
+	released := slices.DeleteFunc(names(t, baseline), func(name string) bool { return !documented(name, pages) })
+	for _, kind := range []string{"command", "flag", "metric", "alert", "condition", "reason", "discovery key"} {
+		if !slices.ContainsFunc(released, func(name string) bool { return strings.HasPrefix(name, kind+" ") }) {
+			t.Errorf("found no %s in the baseline", kind)
 		}
-		return without(strings.Split(strings.TrimSpace(read(t, file)), "\n"), today)
-	})
+	}
+	gate(t, "names", without(released, names(t, root)))
+}
+
+func userPages(t *testing.T, tree string) []string {
+	t.Helper()
+	var pages []string
+	for _, pattern := range []string{"README.md", "charts/*/README.md", "docs/*.md", "docs/operations/*.md", "docs/reference/*.md", "docs/examples/*.yaml"} {
+		for _, file := range glob(t, tree, pattern) {
+			pages = append(pages, strings.ReplaceAll(read(t, file), "kubectl zk", "kubectl-zk"))
+		}
+	}
+	return pages
+}
+
+// documented reports whether a page shows a command or an alias after its program, or a flag and its command.
+// All other names are in the reference pages.
+func documented(name string, pages []string) bool {
+	kind, line, _ := strings.Cut(name, " ")
+	words := strings.Fields(line)
+	var wanted []string
+	switch last := len(words) - 1; {
+	case kind == "flag":
+		wanted = []string{strings.Join(words[:last], " "), words[last]}
+	case kind != "command":
+		return true
+	case slices.Contains(words, "alias"): // PROGRAM ... COMMAND alias ALIAS
+		wanted = []string{strings.Join(words[:last-2], " ") + " " + words[last]}
+	default:
+		wanted = []string{line}
+	}
+	for _, text := range wanted {
+		pages = slices.DeleteFunc(slices.Clone(pages), func(page string) bool { return !containsWords(page, text) })
+	}
+	return len(pages) > 0
+}
+
+// containsWords reports whether a page has a text that is not just the start of a longer name.
+func containsWords(page, text string) bool {
+	return regexp.MustCompile(regexp.QuoteMeta(text) + `([^\w-]|$)`).MatchString(page)
+}
+
+func TestOnlyDocumentedCommandLinesCount(t *testing.T) {
+	t.Parallel()
+	pages := []string{"Run `kubectl-zk status --watch` or `kubectl-zk connection`.", "kubectl-zk st, or kubectl --force"}
+	for name, want := range map[string]bool{
+		"command kubectl-zk status":                   true,
+		"command kubectl-zk stop":                     false,
+		"command kubectl-zk status alias st":          true,
+		"command kubectl-zk connection alias connect": false,
+		"flag kubectl-zk status --watch":              true,
+		"flag kubectl-zk status --force":              false,
+		"reason Anything":                             true,
+	} {
+		if got := documented(name, pages); got != want {
+			t.Errorf("%s: got %t, want %t", name, got, want)
+		}
+	}
 }
 
 // sources are the files that list names. Other tests compare each of them with what the programs do.

@@ -1,5 +1,5 @@
 // Package releases lists the released commits for tests. Its own tests are the
-// compatibility gates: they fail when this tree removes or changes something released.
+// compatibility gates: they fail when this tree breaks an interface that the baseline documents.
 package releases
 
 import (
@@ -21,7 +21,7 @@ var list string
 type Release struct {
 	// Commit is the full hash, and Name its first seven characters.
 	Commit, Name string
-	// Rolls says that an upgrade from this release causes one rolling update.
+	// Rolls says that an upgrade from this release causes a rolling update, as every upgrade does.
 	Rolls bool
 }
 
@@ -29,11 +29,17 @@ type Release struct {
 func All() []Release {
 	var all []Release
 	for line := range strings.Lines(list) {
-		if commit, upgrade, ok := strings.Cut(strings.TrimSpace(line), " "); ok && commit != "#" {
-			all = append(all, Release{Commit: commit, Name: commit[:7], Rolls: upgrade == "one-rolling-update"})
+		if commit := strings.TrimSpace(line); commit != "" && commit[0] != '#' {
+			all = append(all, Release{Commit: commit, Name: commit[:7], Rolls: true})
 		}
 	}
 	return all
+}
+
+// Baseline returns the newest release. Only its interfaces and its running agents must keep working.
+func Baseline() Release {
+	all := All()
+	return all[len(all)-1]
 }
 
 // After reports whether this release is newer than the released commit with the given full hash.

@@ -24,7 +24,7 @@ import (
 // and after a repair.
 func withMigrations(t *testing.T, test func(t *testing.T, migration string)) {
 	t.Helper()
-	for _, commit := range []string{"6514081", launcherCommit} {
+	for _, commit := range []string{"6514081", launcherCommit, defaultsCommit} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			test(t, "testdata/"+commit+"/migration/")

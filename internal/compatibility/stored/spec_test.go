@@ -22,7 +22,7 @@ import (
 
 func TestStoredSpecsOpen(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{specCommit, launcherCommit} {
+	for _, commit := range []string{specCommit, launcherCommit, defaultsCommit} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			checkStoredSpecs(t, "testdata/"+commit+"/")

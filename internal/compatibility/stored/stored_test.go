@@ -31,8 +31,13 @@ const specCommit = "60633d7"
 // launcherCommit wrote the first fixtures whose server ran with the launcher.
 const launcherCommit = "33b2af9"
 
+// defaultsCommit wrote the first fixtures with the defaults of a new ensemble, whose server lines have no client port.
+const defaultsCommit = "7affe71"
+
 // generations has each commit with fixtures, with the data generation of its volumes.
-var generations = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife, specCommit: laterLife, launcherCommit: laterLife}
+var generations = map[string]agentapi.Life{
+	"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife, specCommit: laterLife, launcherCommit: laterLife, defaultsCommit: laterLife,
+}
 
 func TestEveryReleaseHasFixtures(t *testing.T) {
 	t.Parallel()
@@ -100,6 +105,9 @@ func TestVolumesOpen(t *testing.T) {
 			must(t, err)
 			want := "server.1=zk-0." + hostSuffix + ":2888:3888:participant;0.0.0.0:2181\n" +
 				"server.101=zk-observers-0." + hostSuffix + ":2888:3888:observer;0.0.0.0:2181\n"
+			if commit == defaultsCommit {
+				want = strings.ReplaceAll(want, ";0.0.0.0:2181", "")
+			}
 			if servers.Lines() != want || recorded.Lines() != want || !strings.HasSuffix(file, fmt.Sprintf(".%x", recorded.Version)) {
 				t.Errorf("the server starts with %s:\n%s\nand the record has:\n%s", file, servers, recorded)
 			}

@@ -98,6 +98,12 @@ func (w *writer) start() {
 	if _, err := os.Stat(w.programs + "/zookeeper-archiver"); err == nil {
 		arguments = append(arguments, "--archive", "--life="+w.life.String())
 	}
+	// The writers of earlier commits have no such test.
+	flags := filepath.Join(w.TempDir(), "flags")
+	w.run("TestWriteAgentFlags", nil, "OUTPUT="+flags)
+	if text, err := os.ReadFile(flags); err == nil {
+		arguments = append(arguments, strings.Fields(string(text))...)
+	}
 	if w.source != "" {
 		arguments = append(arguments, fmt.Sprintf("--%s=%d", agentapi.FlagIDOffset, migratingID))
 	}
@@ -254,7 +260,11 @@ func (w *writer) restoreInPlace(saved []byte) {
 
 // writeVolumes commits a second server list, and saves the volumes with their records.
 func (w *writer) writeVolumes() {
-	must(w.T, second(w.client.IncrementalReconfig([]string{"server.101=zk-observers-0." + hostSuffix + ":2888:3888:observer;0.0.0.0:2181"}, nil, -1)))
+	observer := "server.101=zk-observers-0." + hostSuffix + ":2888:3888:observer"
+	if clientPort := ";0.0.0.0:2181"; strings.Contains(readFile(w.T, w.root+"/formation/"+agentapi.FormationServersKey), clientPort) {
+		observer += clientPort
+	}
+	must(w.T, second(w.client.IncrementalReconfig([]string{observer}, nil, -1)))
 	committed, _, err := w.client.Get("/zookeeper/config")
 	must(w.T, err)
 	w.writeTree(volumeTreeFile)
