@@ -260,11 +260,9 @@ func (w *writer) restoreInPlace(saved []byte) {
 
 // writeVolumes commits a second server list, and saves the volumes with their records.
 func (w *writer) writeVolumes() {
-	observer := "server.101=zk-observers-0." + hostSuffix + ":2888:3888:observer"
-	if clientPort := ";0.0.0.0:2181"; strings.Contains(readFile(w.T, w.root+"/formation/"+agentapi.FormationServersKey), clientPort) {
-		observer += clientPort
-	}
-	must(w.T, second(w.client.IncrementalReconfig([]string{observer}, nil, -1)))
+	voter := strings.TrimSpace(readFile(w.T, w.root+"/formation/"+agentapi.FormationServersKey))
+	observer := strings.NewReplacer("server.1=zk-0", "server.101=zk-observers-0", "participant", "observer").Replace(voter)
+	must(w.T, second(w.client.Reconfig([]string{voter, observer}, -1))) // an incremental one needs client ports
 	committed, _, err := w.client.Get("/zookeeper/config")
 	must(w.T, err)
 	w.writeTree(volumeTreeFile)
