@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
 // ensembleChart is the chart that renders one ZooKeeperEnsemble.
@@ -116,6 +117,11 @@ func TestEnsembleChartNames(t *testing.T) {
 				names = append(names, name)
 				if address := name + ".apps.svc:2181"; addresses["zookeeper"] != address && addresses["locks"] != address {
 					t.Errorf("the parent chart has the addresses %v, want %s", addresses, address)
+				}
+				e := &v1alpha1.ZooKeeperEnsemble{}
+				e.Name, e.Namespace = name, "apps"
+				if want := workload.ServiceConnectString(e, v1alpha1.ClientPort); addresses["zookeeper-connection"] != want && addresses["locks-connection"] != want {
+					t.Errorf("the parent chart has the connection strings %v, want %s", addresses, want)
 				}
 			}
 		}

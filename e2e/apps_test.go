@@ -29,7 +29,7 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 	startCurator := func(ctx context.Context, name string, program Program) *Application {
 		GinkgoHelper()
 		got(zk.CreateZnode(ctx, zk.Leader(), "/"+name, "")) // Curator does not create its chroot
-		return zk.StartApplication(ctx, name, program, "$(ZOOKEEPER)/"+name)
+		return zk.StartApplication(ctx, name, program, "$(ZOOKEEPER_CONNECTION)/"+name)
 	}
 
 	It("Curator 5.2.0 keeps its connect string and its chroot when its session expires", Label("curator"), func(ctx SpecContext) {
@@ -41,7 +41,8 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 
 		after := got(curator.State(ctx))
 		Expect(after.Sessions[0]).NotTo(Equal(before.Sessions[0]), "the writer's session")
-		Expect(after.ConnectString).To(Equal("zk." + zk.Namespace + ".svc:2181/app"))
+		service := "zk." + zk.Namespace + ".svc:2181"
+		Expect(after.ConnectString).To(Equal(service + "," + service + "," + service + "/app"))
 		got(zk.GetZnode(ctx, zk.Leader(), fmt.Sprint("/app/records/", last)))
 		Expect(zk.GetZnode(ctx, zk.Leader(), "/records")).Error().To(MatchError(ContainSubstring("node does not exist")), "records outside the chroot")
 		must(curator.Audit(ctx))
@@ -57,11 +58,11 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 
 		BeforeAll(func(ctx SpecContext) {
 			solr = zk.StartApplication(ctx, "solr", solrNode, "$(ZOOKEEPER_MEMBERS_FQDN)/solr")
-			kafka = zk.StartApplication(ctx, "kafka", kafkaBroker, "$(ZOOKEEPER_MEMBERS)/kafka")
+			kafka = zk.StartApplication(ctx, "kafka", kafkaBroker, "$(ZOOKEEPER_CONNECTION)/kafka")
 			elections = []*Application{
 				startCurator(ctx, "old-curator", oldCurator),
 				startCurator(ctx, "new-curator", newCurator),
-				zk.StartApplication(ctx, "kazoo", kazooLibrary, "$(ZOOKEEPER)/kazoo"),
+				zk.StartApplication(ctx, "kazoo", kazooLibrary, "$(ZOOKEEPER_CONNECTION)/kazoo"),
 			}
 			all = append([]*Application{solr, kafka}, elections...)
 			for _, app := range all {

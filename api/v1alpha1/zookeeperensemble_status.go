@@ -116,8 +116,8 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:MaxLength=253
 	Leader string `json:"leader,omitempty"`
 
-	// connectString is the connection string for clients in the cluster. It lists all voters.
-	// Append a path to give an application its own chroot.
+	// connectString lists all voters, for clients in the cluster that must reach each server.
+	// Other clients reconnect faster with ZOOKEEPER_CONNECTION from the ConfigMap NAME-discovery.
 	// +optional
 	// +kubebuilder:validation:MaxLength=4096
 	ConnectString string `json:"connectString,omitempty"`

@@ -21,8 +21,8 @@ import (
 
 // connectionStrings are the discovery keys that get the chroot. The others hold a host or a port.
 var connectionStrings = []string{
-	"ZOOKEEPER", "ZOOKEEPER_MEMBERS", "ZOOKEEPER_MEMBERS_FQDN",
-	"ZOOKEEPER_TLS", "ZOOKEEPER_TLS_MEMBERS", "ZOOKEEPER_TLS_MEMBERS_FQDN",
+	"ZOOKEEPER", "ZOOKEEPER_CONNECTION", "ZOOKEEPER_MEMBERS", "ZOOKEEPER_MEMBERS_FQDN",
+	"ZOOKEEPER_TLS", "ZOOKEEPER_TLS_CONNECTION", "ZOOKEEPER_TLS_MEMBERS", "ZOOKEEPER_TLS_MEMBERS_FQDN",
 }
 
 func configMapName(z *v1alpha1.ZooKeeperZnode) string { return z.Name + "-znode" }

@@ -18,7 +18,7 @@ spec:
       containers:
         - name: client
           image: docker.io/library/zookeeper:3.9.7
-          command: [zkCli.sh, -server, $(ZOOKEEPER), ls, /]
+          command: [zkCli.sh, -server, $(ZOOKEEPER_CONNECTION), ls, /]
           envFrom:
             - configMapRef: {name: zk-discovery}
           securityContext:

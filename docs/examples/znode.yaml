@@ -33,7 +33,7 @@ spec:
       containers:
         - name: client
           image: docker.io/library/zookeeper:3.9.7
-          command: [zkCli.sh, -server, $(ZOOKEEPER), create, /greeting, hello]
+          command: [zkCli.sh, -server, $(ZOOKEEPER_CONNECTION), create, /greeting, hello]
           envFrom:
             - configMapRef: {name: orders-znode}
           securityContext:

@@ -29,6 +29,22 @@
 
   <profiles>
     <profile>
+      <id>clients</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.zookeeper</groupId>
+          <artifactId>zookeeper</artifactId>
+          <version>${app.version}</version>
+        </dependency>
+        <!-- For the driver. -->
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <version>2.18.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>curator</id>
       <dependencies>
         <dependency>

@@ -2,13 +2,13 @@
 # Prints the path of a tar archive with one application of e2e/apps, its libraries
 # and its driver. The archive is built when it is missing.
 #
-#   hack/lib/apps.sh bookkeeper|clickhouse|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION
+#   hack/lib/apps.sh bookkeeper|clickhouse|clients|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 
-usage="usage: hack/lib/apps.sh bookkeeper|clickhouse|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION"
+usage="usage: hack/lib/apps.sh bookkeeper|clickhouse|clients|curator|hbase|hdfs|kafka|kazoo|patroni|solr VERSION"
 name=${1:?$usage} version=${2:?$usage}
 apps=$ROOT/e2e/apps
 
@@ -81,7 +81,7 @@ pack() {
 
 dependencies=("$apps/pom.xml")
 case $name in
-bookkeeper | curator | hbase | hdfs | kafka | solr) fetch=fetch_jars ;;
+bookkeeper | clients | curator | hbase | hdfs | kafka | solr) fetch=fetch_jars ;;
 clickhouse) fetch=fetch_clickhouse dependencies=("$LIB/clickhouse.sh") ;;
 kazoo) fetch=fetch_wheel ;;
 patroni) fetch=fetch_patroni dependencies=("$apps"/patroni/*.txt) ;;

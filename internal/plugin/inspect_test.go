@@ -54,6 +54,7 @@ func TestCommands_GoldenOutput(t *testing.T) {
 		"why":             {"why old", exitOK},
 		"why-well":        {"why zk", exitOK},
 		"connection":      {"connection zk", exitOK},
+		"connection-list": {"connection zk --members", exitOK},
 		"plan-nothing":    {"plan -f testdata/plan-nothing.yaml --exit-code", exitOK},
 		"plan-changes":    {"plan -f testdata/plan-changes.yaml --exit-code", exitFindings},
 		"plan-tls":        {"plan -f testdata/plan-tls.yaml", exitOK},

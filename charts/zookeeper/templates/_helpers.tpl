@@ -15,6 +15,12 @@
 {{ include "zkensemble.fullname" . }}.{{ .Release.Namespace }}.svc:{{ include "zkensemble.port" . }}
 {{- end -}}
 
+{{/* The same string as ZOOKEEPER_CONNECTION in the discovery ConfigMap. */}}
+{{- define "zkensemble.connection" -}}
+{{- $service := include "zkensemble.connectString" . -}}
+{{- join "," (list $service $service $service) -}}
+{{- end -}}
+
 {{- define "zkensemble.labels" -}}
 {{- $own := dict "app.kubernetes.io/name" "zookeeper" "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service
   "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63) -}}

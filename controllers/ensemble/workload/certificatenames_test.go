@@ -20,7 +20,7 @@ func TestDocumentedCertificatesCoverAllPublishedAddresses(t *testing.T) {
 		var certificate struct{ Spec struct{ DNSNames []string } }
 		require.NoError(t, yaml.Unmarshal([]byte(regexp.MustCompile(`kind: Certificate\n([ \w].*\n)+`).FindString(readPage(t, page))), &certificate))
 		names := certificate.Spec.DNSNames
-		for _, key := range []string{"ZOOKEEPER_TLS", "ZOOKEEPER_TLS_MEMBERS", "ZOOKEEPER_TLS_MEMBERS_FQDN"} {
+		for _, key := range []string{"ZOOKEEPER_TLS", "ZOOKEEPER_TLS_CONNECTION", "ZOOKEEPER_TLS_MEMBERS", "ZOOKEEPER_TLS_MEMBERS_FQDN"} {
 			for address := range strings.SplitSeq(discovery[key], ",") {
 				require.NoError(t, (&x509.Certificate{DNSNames: names}).VerifyHostname(strings.TrimSuffix(address, ":2281")))
 			}

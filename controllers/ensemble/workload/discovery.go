@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -13,10 +14,11 @@ import (
 // only the voter lists.
 func discovery(in Input) *corev1ac.ConfigMapApplyConfiguration {
 	e := in.Ensemble
-	host := fmt.Sprintf("%s.%s.svc", e.Name, e.Namespace)
+	host := serviceHost(e)
 	client := fmt.Sprintf("%s:%d", host, in.ClientPort())
 	data := map[string]string{
 		"ZOOKEEPER":              client,
+		"ZOOKEEPER_CONNECTION":   ServiceConnectString(e, in.ClientPort()),
 		"ZOOKEEPER_HOSTS":        host,
 		"ZOOKEEPER_HOST_PORT":    client,
 		"ZOOKEEPER_MEMBERS_FQDN": qualifiedMembers(in, in.ClientPort()),
@@ -26,6 +28,7 @@ func discovery(in Input) *corev1ac.ConfigMapApplyConfiguration {
 	}
 	if in.offersTLS() {
 		data["ZOOKEEPER_TLS"] = fmt.Sprintf("%s:%d", host, v1alpha1.SecurePort)
+		data["ZOOKEEPER_TLS_CONNECTION"] = ServiceConnectString(e, v1alpha1.SecurePort)
 		data["ZOOKEEPER_TLS_MEMBERS"] = ConnectString(e, v1alpha1.SecurePort)
 		data["ZOOKEEPER_TLS_MEMBERS_FQDN"] = qualifiedMembers(in, v1alpha1.SecurePort)
 	}
@@ -33,6 +36,15 @@ func discovery(in Input) *corev1ac.ConfigMapApplyConfiguration {
 		WithLabels(Labels(e.Name)).
 		WithOwnerReferences(ownerReference(e)).
 		WithData(data)
+}
+
+func serviceHost(e *v1alpha1.ZooKeeperEnsemble) string { return e.Name + "." + e.Namespace + ".svc" }
+
+// ServiceConnectString is the recommended connection string: the client Service, three times. Unlike a member's address,
+// that of the Service survives a restart, so no DNS cache holds an old one. The Java client sleeps for a second after
+// each pass through its list, and allows each attempt the session timeout divided by the length of the list.
+func ServiceConnectString(e *v1alpha1.ZooKeeperEnsemble, port int32) string {
+	return strings.Join(slices.Repeat([]string{fmt.Sprintf("%s:%d", serviceHost(e), port)}, 3), ",")
 }
 
 // qualifiedMembers names the voters exactly as their server lines do. Solr compares the two as text.

@@ -5427,8 +5427,8 @@ spec:
                 x-kubernetes-list-type: map
               connectString:
                 description: |-
-                  connectString is the connection string for clients in the cluster. It lists all voters.
-                  Append a path to give an application its own chroot.
+                  connectString lists all voters, for clients in the cluster that must reach each server.
+                  Other clients reconnect faster with ZOOKEEPER_CONNECTION from the ConfigMap NAME-discovery.
                 maxLength: 4096
                 type: string
               leader:

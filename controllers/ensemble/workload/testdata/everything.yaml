@@ -116,6 +116,7 @@ data:
   ZOOKEEPER: zk.default.svc:2181
   ZOOKEEPER_CHROOT: /
   ZOOKEEPER_CLIENT_PORT: "2181"
+  ZOOKEEPER_CONNECTION: zk.default.svc:2181,zk.default.svc:2181,zk.default.svc:2181
   ZOOKEEPER_HOST_PORT: zk.default.svc:2181
   ZOOKEEPER_HOSTS: zk.default.svc
   ZOOKEEPER_MEMBERS: zk-0.zk-servers.default.svc:2181,zk-1.zk-servers.default.svc:2181,zk-2.zk-servers.default.svc:2181,zk-3.zk-servers.default.svc:2181,zk-4.zk-servers.default.svc:2181
@@ -936,7 +937,16 @@ spec:
     ports:
     - port: agent
       protocol: TCP
+    - port: tunnel
+      protocol: TCP
     - port: client
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          zkensemble.dev/shell-of: zk
+    ports:
+    - port: tunnel
       protocol: TCP
   - from:
     - namespaceSelector:

@@ -105,6 +105,7 @@ data:
   ZOOKEEPER: zk.default.svc:2181
   ZOOKEEPER_CHROOT: /
   ZOOKEEPER_CLIENT_PORT: "2181"
+  ZOOKEEPER_CONNECTION: zk.default.svc:2181,zk.default.svc:2181,zk.default.svc:2181
   ZOOKEEPER_HOST_PORT: zk.default.svc:2181
   ZOOKEEPER_HOSTS: zk.default.svc
   ZOOKEEPER_MEMBERS: zk-0.zk-servers.default.svc:2181

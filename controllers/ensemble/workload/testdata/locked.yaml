@@ -114,11 +114,13 @@ data:
   ZOOKEEPER: zk.default.svc:2281
   ZOOKEEPER_CHROOT: /
   ZOOKEEPER_CLIENT_PORT: "2281"
+  ZOOKEEPER_CONNECTION: zk.default.svc:2281,zk.default.svc:2281,zk.default.svc:2281
   ZOOKEEPER_HOST_PORT: zk.default.svc:2281
   ZOOKEEPER_HOSTS: zk.default.svc
   ZOOKEEPER_MEMBERS: zk-0.zk-servers.default.svc:2281,zk-1.zk-servers.default.svc:2281,zk-2.zk-servers.default.svc:2281
   ZOOKEEPER_MEMBERS_FQDN: zk-0.zk-servers.default.svc.cluster.local:2281,zk-1.zk-servers.default.svc.cluster.local:2281,zk-2.zk-servers.default.svc.cluster.local:2281
   ZOOKEEPER_TLS: zk.default.svc:2281
+  ZOOKEEPER_TLS_CONNECTION: zk.default.svc:2281,zk.default.svc:2281,zk.default.svc:2281
   ZOOKEEPER_TLS_MEMBERS: zk-0.zk-servers.default.svc:2281,zk-1.zk-servers.default.svc:2281,zk-2.zk-servers.default.svc:2281
   ZOOKEEPER_TLS_MEMBERS_FQDN: zk-0.zk-servers.default.svc.cluster.local:2281,zk-1.zk-servers.default.svc.cluster.local:2281,zk-2.zk-servers.default.svc.cluster.local:2281
 kind: ConfigMap
@@ -491,6 +493,13 @@ spec:
     ports:
     - port: agent
       protocol: TCP
+    - port: tunnel
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          zkensemble.dev/shell-of: zk
+    ports:
     - port: tunnel
       protocol: TCP
   podSelector:
