@@ -142,14 +142,14 @@ func TestLoad_ReportsErrors(t *testing.T) {
 func TestJVMDump_PausesOnlyASpareFollowerByDefault(t *testing.T) {
 	d := newFixture(t)
 	pods := d.startQueriedMembers()
-	d.expectWords("jvm-dump zk", exitOK, "# Thread dump of zk-1 threads # Heap histogram of zk-1 histogram")
+	d.expectWords("jvm-dump zk", exitOK, `# Thread dump of zk-1 threads\u001b # Heap histogram of zk-1 histogram\u001b`)
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	d.must(d.Get(d.Context(), client.ObjectKey{Namespace: "default", Name: "zk"}, e))
 	d.setNotReady(e, "RestartingMember", "Restarting zk-2")
 	d.expectWords("jvm-dump zk", exitFailed, "another member may restart")
 	pods.Stop(2)
 	d.expectWords("jvm-dump zk", exitFailed, "2 of 3 voters serve")
-	if got := d.run("", "jvm-dump zk --threads-only"); got.out != "# Thread dump of zk-2\nthreads \n" {
+	if got := d.run("", "jvm-dump zk --threads-only"); got.out != "# Thread dump of zk-2\nthreads\\u001b\n" {
 		t.Errorf("got %+v", got)
 	}
 	pods.Stop(1)

@@ -122,6 +122,7 @@ func withDryRunValue(arguments []string) []string {
 
 // Execute is [Run] with streams and a cluster connection that tests can replace.
 func Execute(arguments []string, s cli.Streams, connect kube.Connector) int {
+	s = s.Filtered()
 	root := newRootCommand(s, connect)
 	root.SetArgs(append([]string{}, withDryRunValue(arguments)...)) // with nil, cobra would use os.Args
 	root.SetIn(s.In)

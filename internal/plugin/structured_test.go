@@ -68,7 +68,7 @@ var reportLines = map[string][]reportLine{
 		{queried, "zk --by path", `{"name":"/a/*","values":{"bytesPerSecond":0,"writesPerSecond":4,"znodesPerSecond":-4}}`},
 	},
 	"clients":       {{queried, "zk", `{"name":"(loopback)","note":"(loopback) is the operator's agent`}, {queried, "zk --limit=1", `"omittedRows":5,"failedMembers":[]`}},
-	"jvm-dump":      {{queried, "zk", `{"pod":"zk-1","threads":"threads ","histogram":"histogram "}`}},
+	"jvm-dump":      {{queried, "zk", `{"pod":"zk-1","threads":"threads\\u001b","histogram":"histogram\\u001b"}`}},
 	"mntr":          {{queried, "zk state", `"zk_server_state":"leader"`}},
 	"srvr":          {{queried, "zk", `"Mode":"leader"`}},
 	"ruok":          {{queried, "zk", `"ruok":"imok"`}},

@@ -16,13 +16,13 @@ const (
 	Green  = "32"
 )
 
-// Paint returns text in a style, or unchanged if colours are off.
+// Paint returns text in a style, or unchanged if colours are off. It must be written to [Streams.Filtered].
 func (p Painter) Paint(style, text string) string {
 	if !p {
 		return text
 	}
-	return "\x1b[" + style + "m" + text + "\x1b[0m"
+	return ownCSI + style + "m" + text + ownCSI + "0m"
 }
 
 // ANSIEscape matches colour escape sequences, which have no width.
-var ANSIEscape = regexp.MustCompile("\x1b\\[[0-9;]*m")
+var ANSIEscape = regexp.MustCompile("(?:" + regexp.QuoteMeta(ownCSI) + "|" + regexp.QuoteMeta(csi) + ")[0-9;]*m")

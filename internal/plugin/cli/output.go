@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/internal/controlchars"
 )
 
 // Output formats.
@@ -85,7 +87,10 @@ func isDirectory(path string) bool {
 func Encode(w io.Writer, value any, output string) error {
 	text, err := marshal(value)
 	if err == nil && output == YAML {
-		text, err = yaml.JSONToYAML(text)
+		// JSON may have control characters that the YAML parser accepts only as escapes.
+		var escaped bytes.Buffer
+		_, _ = controlchars.NewWriter(&escaped).Write(text) // a buffer cannot fail
+		text, err = yaml.JSONToYAML(escaped.Bytes())
 	}
 	if err != nil {
 		return fmt.Errorf("encode the output: %w", err)

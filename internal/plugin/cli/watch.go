@@ -9,7 +9,7 @@ import (
 )
 
 // clearScreen moves to the upper left corner of a terminal and removes what is there.
-const clearScreen = "\x1b[H\x1b[2J"
+var clearScreen = ownCSI + "H" + ownCSI + "2J"
 
 // Watch calls render at an interval and prints the output whenever it changes, until an error occurs. A
 // terminal shows only the newest output, and a pipe gets every version.

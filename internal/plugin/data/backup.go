@@ -89,6 +89,9 @@ func (o backupOptions) save(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	if err != nil {
 		return fmt.Errorf("--recipient %w", err)
 	}
+	if o.output == "-" && s.Width > 0 {
+		return errors.New("-o -: a backup is binary, and standard output is a terminal; redirect it, or name a file")
+	}
 	path, err := o.outputPath(e.Name, s.Now())
 	if err != nil {
 		return err
@@ -105,7 +108,7 @@ func (o backupOptions) save(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	var m backupfile.Manifest
 	counted := &countingWriter{}
 	err = saveAs(s, path, func(file io.Writer) (err error) {
-		counted.Writer = file
+		counted.Writer = cli.Unfiltered(file)
 		backup, err := backupfile.WithEnsemble(body, record)
 		if err == nil {
 			m, err = compress(s, backup, counted, recipients)

@@ -22,10 +22,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/controlchars"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/shellword"
@@ -141,7 +141,7 @@ func (b *bundle) recordError(err error) {
 func (b *bundle) write(name, text string) {
 	w, err := b.zip.Create(name)
 	if err == nil {
-		_, err = io.WriteString(w, text)
+		_, err = io.WriteString(w, controlchars.Escape(text))
 	}
 	b.recordError(err)
 	b.files++
@@ -197,9 +197,9 @@ func (b *bundle) object(name string, o runtime.Object) {
 		b.omit(name, err)
 		return
 	}
-	text, err := yaml.Marshal(b.redactor.object(fields))
-	b.recordError(err)
-	b.write("objects/"+name+".yaml", string(text))
+	var text strings.Builder
+	b.recordError(cli.Encode(&text, b.redactor.object(fields), cli.YAML))
+	b.write("objects/"+name+".yaml", text.String())
 }
 
 // members adds the members' metrics and the logs of their current and previous containers.

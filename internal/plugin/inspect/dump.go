@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/controlchars"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -105,10 +105,5 @@ func readDump(ctx context.Context, q *serverQuerier, pod string, kind agentapi.Q
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", pod, err)
 	}
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) || r == '\n' || r == '\t' {
-			return r
-		}
-		return ' '
-	}, result.Text), nil
+	return controlchars.Escape(result.Text), nil
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/controlchars"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -97,7 +98,7 @@ func streamLogs(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1
 		case <-ticker.C:
 		}
 		for line, due := m.next(); due; line, due = m.next() {
-			if _, err := fmt.Fprintf(s.Out, "%-*s  %s\n", width, line.pod, line.text); err != nil {
+			if _, err := fmt.Fprintf(s.Out, "%-*s  %s\n", width, line.pod, controlchars.Escape(line.text)); err != nil {
 				return err
 			}
 		}

@@ -35,7 +35,9 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Long: "Run zkCli.sh in a temporary Pod, which is deleted when you quit. A separate Pod keeps the shell from using a member's " +
 			"memory. It runs the ensemble's image and meets the restricted Pod Security Standard.\n\n" +
 			"The shell uses TLS if the ensemble requires it. Credentials are mounted from Secrets in the ensemble's namespace; the " +
-			"plugin does not read them.",
+			"plugin does not read them.\n\n" +
+			"At a terminal, control characters in the output of COMMAND are escaped. The interactive shell prints a znode's data " +
+			"unchanged, so read data that you do not trust with COMMAND.",
 		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /\n" +
 			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka\n  kubectl zk shell zk --superuser -- getAcl /kafka",
 		Args: cobra.MinimumNArgs(1),
@@ -58,6 +60,11 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		kubectl := exec.CommandContext(ctx, "kubectl", append(kubectlFlags(command.Flags()), run...)...)
 		kubectl.Stdin, kubectl.Stdout, kubectl.Stderr = s.In, s.Out, s.Err
+		if interactive := len(arguments) == 1; interactive { // the line editor needs the terminal
+			kubectl.Stdout, kubectl.Stderr = cli.Unfiltered(s.Out), cli.Unfiltered(s.Err)
+		} else if s.Width == 0 { // a file or a program gets a znode's data unchanged
+			kubectl.Stdout = cli.Unfiltered(s.Out)
+		}
 		if err = kubectl.Run(); errors.As(err, new(*exec.ExitError)) {
 			return cli.ErrFindings // kubectl has printed the error
 		}
