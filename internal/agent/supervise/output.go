@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/controlchars"
 )
 
 // drainTimeout is how long output may take after the exit. A descendant can keep a pipe open forever.
@@ -44,13 +46,14 @@ func (o *output) pipeTo(destination, observer io.Writer) (*os.File, error) {
 		defer reader.Close()
 		buffer := make([]byte, 64<<10)
 		var mask digestMask
+		escaped := controlchars.NewWriter(destination) // a server logs text from its clients
 		for midLine := false; ; {
 			n, err := reader.Read(buffer)
 			mask.apply(buffer[:n])
 			// A failed write must not stop the reading, which would block the command.
 			_, _ = observer.Write(buffer[:n])
 			endsMidLine := !bytes.HasSuffix(buffer[:n], []byte("\n"))
-			_, _ = destination.Write(withoutPolls(buffer[:n], midLine))
+			_, _ = escaped.Write(withoutPolls(buffer[:n], midLine))
 			midLine = endsMidLine
 			if err != nil {
 				return

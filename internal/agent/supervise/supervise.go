@@ -17,7 +17,7 @@ import (
 // the signal that killed it. A signal on stop kills the command and all its
 // descendants in its process group. started is told the command's process id.
 //
-// The command's output passes through, with the superuser's digest masked. observe returns a writer
+// The command's output passes through, with the superuser's digest masked and control characters escaped. observe returns a writer
 // that also gets one of its streams, and must not block.
 func Run(argv, environ []string, stop <-chan os.Signal, observe func() io.Writer, started func(pid int)) (int, error) {
 	out, err := newOutput(observe)

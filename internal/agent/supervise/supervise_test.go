@@ -71,9 +71,16 @@ func TestOutputPassesThrough(t *testing.T) {
 	}
 }
 
+func TestControlCharactersAreEscaped(t *testing.T) {
+	t.Parallel()
+	if _, got := runScript(t, `printf 'a\033[2J\302\233\r\tb\n'`); got != `a\u001b[2J\u009b\u000d`+"\tb\n" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestLargeOutputKeepsItsBytesAndOrder(t *testing.T) {
 	t.Parallel()
-	const script = `i=0; while [ $i -lt 5000 ]; do echo "out $i"; echo "err $i" >&2; i=$((i+1)); done; head -c 3000000 /dev/zero; printf end`
+	const script = `i=0; while [ $i -lt 5000 ]; do echo "out $i"; echo "err $i" >&2; i=$((i+1)); done; head -c 3000000 /dev/zero | tr "\0" x; printf end`
 	want, err := exec.CommandContext(t.Context(), "/bin/sh", "-c", script).CombinedOutput()
 	if _, got := runScript(t, script); err != nil || got != string(want) {
 		t.Errorf("got %d bytes that differ from the %d written: %v", len(got), len(want), err)
