@@ -17,9 +17,10 @@ keep "$annotations" fetch_annotations
 
 # compile ZOOKEEPER-VERSION JAVAC-ARGUMENT...
 compile() {
-  local jars
+  local jars log4j
   jars=$("$LIB/zookeeper-jars.sh" "$1")
-  javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -proc:none -classpath "$jars/*:$annotations/*" "${@:2}"
+  log4j=$(echo "$("$LIB/zookeeper-jars.sh" "${ZOOKEEPER_VERSIONS[0]}")"/reload4j-*.jar) # for Log4jLayout.java
+  javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -proc:none -classpath "$jars/*:$log4j:$annotations/*" "${@:2}"
 }
 
 work=$(mktemp -d)

@@ -47,8 +47,9 @@ final class Linkage {
         Linkage linkage = new Linkage();
         try (ZipFile jar = new ZipFile(new File(Linkage.class.getProtectionDomain().getCodeSource().getLocation().toURI()))) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                if (entry.getName().endsWith(".class")) {
-                    Class<?> type = load(entry.getName().replace(".class", "").replace('/', '.'));
+                String name = entry.getName().replace(".class", "").replace('/', '.');
+                if (entry.getName().endsWith(".class") && !name.equals(Main.LOG4J_LAYOUT)) {
+                    Class<?> type = load(name);
                     linkage.checkOverrides(type);
                     linkage.checkReferences(type);
                 }

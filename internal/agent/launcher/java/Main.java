@@ -21,6 +21,8 @@ public final class Main extends QuorumPeerMain {
     /** Log filters and the agent's diagnosis expect ZooKeeper's own logger, messages and exit codes. */
     private static final Logger LOG = LoggerFactory.getLogger(QuorumPeerMain.class);
 
+    static final String LOG4J_LAYOUT = "dev.zkensemble.launcher.Log4jLayout";
+
     private Main() {}
 
     /** The arguments are what the start script puts after JVMFLAGS: JVM options, its main class, and zoo.cfg. */
@@ -33,6 +35,7 @@ public final class Main extends QuorumPeerMain {
         if (mainClass > 0 && !Boolean.getBoolean("zkensemble.launcher.optionsApplied")) {
             Report.OPTIONS.writeAndExit(String.join(" ", arguments.subList(0, mainClass)));
         }
+        installLog4jLayout();
         ExitCode code = ExitCode.EXECUTION_FINISHED;
         try {
             new Main().initializeAndRun(Arrays.copyOfRange(args, mainClass + 1, args.length));
@@ -42,6 +45,17 @@ public final class Main extends QuorumPeerMain {
             ZKAuditProvider.addServerStartFailureAuditLog();
         }
         ServiceUtils.requestSystemExit(code.getValue()); // other threads would keep the JVM alive
+    }
+
+    private static void installLog4jLayout() {
+        if (!LOG.getClass().getSimpleName().matches("(Log|Reload)4jLoggerAdapter")) {
+            return;
+        }
+        try {
+            Class.forName(LOG4J_LAYOUT).getDeclaredMethod("install").invoke(null);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            LOG.warn("Line breaks in the text of clients are not removed from this log", e);
+        }
     }
 
     private static ExitCode logFailure(Exception e) {
