@@ -25,7 +25,7 @@ allow_other_history
 export ZK_TEST_STRICT=1 KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m
 
 # The whole-reconcile tests that also run with the race detector.
-RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestSettledEnsembleCausesNoWritesOrSessions|TestOperatorUpgradeRestartsNoPod|TestBootstrapFromBackup|TestTrees_AFailedComparisonIsReported)$'
+RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestSettledEnsembleCausesNoWritesOrSessions|TestUpgrade_UpdatesTheMembersUnderAManager|TestBootstrapFromBackup|TestTrees_AFailedComparisonIsReported)$'
 
 # A sample of hack/lib/real-servers.sh: restore and point-in-time recovery.
 newest=${ZOOKEEPER_VERSIONS[-1]}

@@ -18,7 +18,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
@@ -53,7 +52,7 @@ func (r *Reconciler) reconcileProtection(ctx context.Context, request reconcile.
 		return ctrl.Result{}, err
 	case !exists || archiver.IsKeptByAnother(voters, r.Operator):
 		return ctrl.Result{RequeueAfter: whileBlocked}, nil
-	case !wantsProtection(e.Spec.QuotaProtection, workload.DefaultsOf(voters)):
+	case e.Spec.QuotaProtection == v1alpha1.QuotaProtectionDisabled:
 		return ctrl.Result{}, nil
 	}
 	failure := r.protect(ctx, e, voters)
@@ -67,10 +66,6 @@ func (r *Reconciler) reconcileProtection(ctx context.Context, request reconcile.
 			kube.Message("Clients may be able to write under "+quotaRoot+". "+kube.Relayed(failure)))
 	}
 	return ctrl.Result{RequeueAfter: backoff}, nil
-}
-
-func wantsProtection(field v1alpha1.QuotaProtection, defaults workload.DefaultSet) bool {
-	return field == v1alpha1.QuotaProtectionEnabled || (field == "" && defaults.Has(workload.DefaultQuotaProtection))
 }
 
 // protect returns why the quota znodes could not be protected, or "".

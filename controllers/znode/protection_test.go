@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
@@ -24,27 +23,23 @@ func (h *harness) reconcileProtection() time.Duration {
 	return result.RequeueAfter
 }
 
-func TestProtectionAppliesToNewEnsemblesAndOnRequest(t *testing.T) {
+func TestProtectionAppliesUnlessDisabled(t *testing.T) {
 	t.Parallel()
-	existing := workload.DefaultSet(0).Protected()
 	for name, tt := range map[string]struct {
-		defaults       workload.DefaultSet
 		field          v1alpha1.QuotaProtection
 		falseCondition string
 		sessions       int
 	}{
-		"new":                  {defaults: workload.AllDefaults(), sessions: 1},
-		"new and disabled":     {defaults: workload.AllDefaults(), field: v1alpha1.QuotaProtectionDisabled},
-		"existing":             {defaults: existing},
-		"existing and enabled": {defaults: existing, field: v1alpha1.QuotaProtectionEnabled, sessions: 1},
-		"migrating":            {defaults: workload.AllDefaults(), falseCondition: v1alpha1.ConditionMigrated},
-		"being restored":       {defaults: workload.AllDefaults(), falseCondition: v1alpha1.ConditionAvailable},
+		"unset":          {sessions: 1},
+		"disabled":       {field: v1alpha1.QuotaProtectionDisabled},
+		"enabled":        {field: v1alpha1.QuotaProtectionEnabled, sessions: 1},
+		"migrating":      {falseCondition: v1alpha1.ConditionMigrated},
+		"being restored": {falseCondition: v1alpha1.ConditionAvailable},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t)
-			h.voters.Annotations, h.zk.Spec.QuotaProtection = tt.defaults.Annotations(), tt.field
-			h.update(h.voters)
+			h.zk.Spec.QuotaProtection = tt.field
 			h.update(h.zk)
 			if tt.falseCondition != "" {
 				h.setCondition(tt.falseCondition, false)

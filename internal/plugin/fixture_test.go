@@ -124,7 +124,7 @@ func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 		d.must(d.Status().Update(d.Context(), running))
 	}
 	d.must(d.Status().Patch(d.Context(), e, client.MergeFrom(created)))
-	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent", Defaults: workload.AllDefaults()})
+	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent"})
 	d.must(err)
 	d.must(d.Apply(d.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	set := &appsv1.StatefulSet{}

@@ -34,7 +34,7 @@ func TestPlan_OtherOperatorVersion(t *testing.T) {
 // status.life is in the Pod template but not in the spec. It must not look like another operator version.
 func TestPlan_LaterDataGeneration(t *testing.T) {
 	d := newFixture(t)
-	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
+	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7})
 	d.must(err)
 	d.must(d.Apply(t.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	got := d.run("", "plan -f testdata/plan-nothing.yaml --exit-code")
@@ -106,7 +106,7 @@ func (d *fixture) createMigratingEnsemble(role v1alpha1.MemberRole) {
 	source, err := workload.SpecifiedSource(e)
 	d.must(err)
 	d.must(d.Create(d.Context(), workload.MigrationRecord(e, source)))
-	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent", Defaults: workload.AllDefaults()})
+	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent"})
 	d.must(err)
 	d.must(d.Apply(d.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	d.must(d.Get(d.Context(), client.ObjectKeyFromObject(e), set))

@@ -324,7 +324,7 @@ func TestOperatorPropertiesAreOwned(t *testing.T) {
 	defaults := map[string]bool{
 		"tickTime": true, "initLimit": true, "syncLimit": true, "fastleader.maxNotificationInterval": true, "connectToLearnerMasterLimit": true,
 		"autopurge.snapRetainCount": true, "autopurge.purgeInterval": true,
-		"leader.maxTimeToWaitForEpoch": true,
+		"leader.maxTimeToWaitForEpoch": true, "jute.maxbuffer.extrasize": true,
 	}
 	for _, property := range workload.ConfigOf(input().Ensemble).Properties {
 		_, err := workload.Build(input(func(s *v1alpha1.ZooKeeperEnsembleSpec) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
 // g1HeadroomMiB is the memory outside the heap from which a member gets G1. It needs more of that than Serial,
@@ -21,10 +23,9 @@ var (
 
 // collectorFlags selects G1. Below about 2 GiB or two CPUs the JVM would choose Serial, whose full collections stop
 // all writes. The spec's own choice is left alone, because a JVM does not start with two collectors.
-func collectorFlags(in Input) []string {
-	e := in.Ensemble
+func collectorFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	chosen := slices.ContainsFunc(e.Spec.JVM.Flags, collectorFlag.MatchString) || slices.ContainsFunc(e.Spec.Pod.Env, mayChooseCollector)
-	if !in.Defaults.Has(defaultG1) || chosen || memoryMiB(e)-heapMiB(e) < g1HeadroomMiB {
+	if chosen || memoryMiB(e)-heapMiB(e) < g1HeadroomMiB {
 		return nil
 	}
 	return []string{"-XX:+UseG1GC"}

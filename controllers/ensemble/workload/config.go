@@ -45,7 +45,7 @@ func (c *Config) files() map[string]string {
 		agentapi.ZooCfg:       c.Properties.Render(),
 		agentapi.JavaSecurity: javaSecurity,
 	}
-	maps.Copy(files, loggingFiles(c.ensemble, c.defaults))
+	maps.Copy(files, loggingFiles(c.ensemble))
 	return files
 }
 

@@ -8,9 +8,7 @@
 // # Promises
 //
 // Names are kept permanently, because ZooKeeper commits them to its configuration.
-// Whatever reaches the Pod template or zoo.cfg keeps its value within an API
-// version, so that a new operator restarts nobody; the agent's image, the one
-// thing that must change with the operator, waits for another change of the
-// template, see [AgentImage]. A spec that cannot be carried out yields an error
+// A spec has one meaning, whichever release created the ensemble, except for its
+// [VolumeNeeds]. A spec that cannot be carried out yields an error
 // that names the field and the fix, and no objects at all.
 package workload

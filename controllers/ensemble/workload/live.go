@@ -90,8 +90,7 @@ func IsHeld(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.Statef
 // Written reports whether the desired Pod template and its images were the last ones applied. It ignores later edits.
 func Written(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) bool {
 	_, isNew := NewTemplate(desired, live)
-	same := func(key string) bool { return live.Annotations[key] == desired.Annotations[key] }
-	return !isNew && same(agentImageAnnotation) && same(repositoryAnnotation)
+	return !isNew && live.Annotations[repositoryAnnotation] == desired.Annotations[repositoryAnnotation]
 }
 
 // Withhold returns what to apply while updates are paused, and whether a new template is withheld. In that case the result

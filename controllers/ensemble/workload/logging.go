@@ -55,17 +55,14 @@ func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
 }
 
 // loggingFiles returns the ConfigMap entries for spec.logging. Loggers are sorted, so that reordering them causes no restart.
-func loggingFiles(e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet) map[string]string {
+func loggingFiles(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
 	library := logLibraryOf(e)
 	if library == nil || e.Spec.Logging.ConfigMapKeyRef != nil {
 		return nil
 	}
 	l := e.Spec.Logging
 	l.Level = cmp.Or(l.Level, "INFO")
-	if defaults.Has(DefaultLogRedaction) {
-		l.Loggers = withoutRequestDumps(l)
-	}
-	l.Loggers = slices.SortedFunc(slices.Values(l.Loggers), func(a, b v1alpha1.Logger) int { return cmp.Compare(a.Name, b.Name) })
+	l.Loggers = slices.SortedFunc(slices.Values(withoutRequestDumps(l)), func(a, b v1alpha1.Logger) int { return cmp.Compare(a.Name, b.Name) })
 	return map[string]string{library.file: library.render(l)}
 }
 

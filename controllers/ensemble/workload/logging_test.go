@@ -68,7 +68,7 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 			}
 			t.Run(release+" "+string(format), func(t *testing.T) {
 				e, server := logging(release, format), zkserver.NewStandalone(t, release, "")
-				zkserver.WriteFiles(t, server.Dir, loggingFiles(e, AllDefaults()))
+				zkserver.WriteFiles(t, server.Dir, loggingFiles(e))
 				server.Start(strings.Replace(loggingFlags(e)[0], agentapi.ConfigDir, server.Dir, 1))
 				zkserver.Await(t, time.Minute, "the DEBUG logger logs a session", func() bool {
 					return server.HasSession() && server.Logged(before+"DEBUG")
@@ -97,11 +97,8 @@ func TestNettyConnectionsNeverLogAtTrace(t *testing.T) {
 		e := ensembleWith(nil)
 		e.Spec.Logging = v1alpha1.Logging{Level: tt.root, Loggers: []v1alpha1.Logger{tt.logger}}
 		const limit = nettyLogger + `" level="DEBUG"`
-		if got := ConfigOf(e).With(AllDefaults()).files()[logback.file]; strings.Contains(got, limit) != tt.limited || strings.Count(got, nettyLogger) > 1 {
+		if got := ConfigOf(e).files()[logback.file]; strings.Contains(got, limit) != tt.limited || strings.Count(got, nettyLogger) > 1 {
 			t.Errorf("%s: got\n%s", name, got)
-		}
-		if strings.Contains(ConfigOf(e).files()[logback.file], limit) {
-			t.Errorf("%s: an operator upgrade would restart the members", name)
 		}
 	}
 }
@@ -110,11 +107,15 @@ func TestRealServersLogNoPasswordAtTrace(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	const password = "correct-horse"
 	for _, release := range zkserver.Sample(zkserver.Releases) {
-		for defaults, want := range map[DefaultSet]bool{0: true, DefaultLogRedaction: false} {
-			t.Run(release+" "+defaults.String(), func(t *testing.T) {
+		for name, want := range map[string]bool{"control": true, "redacted": false} {
+			t.Run(release+" "+name, func(t *testing.T) {
 				e, server := logging(release, ""), zkserver.NewStandalone(t, release, "serverCnxnFactory="+nettyLogger+"Factory\n")
 				e.Spec.Logging = v1alpha1.Logging{Level: "TRACE"}
-				zkserver.WriteFiles(t, server.Dir, loggingFiles(e, defaults))
+				files := loggingFiles(e)
+				if library := logLibraryOf(e); want {
+					files[library.file] = library.render(e.Spec.Logging)
+				}
+				zkserver.WriteFiles(t, server.Dir, files)
 				server.Start(logLibraryOf(e).flagFor(server.Dir))
 				err := (&zkclient.Client{SessionTimeout: time.Minute}).AsSuperuser(t.Context(), server.Addr, password, func(*zkclient.Tree) error { return nil })
 				require.NoError(t, err)

@@ -165,7 +165,7 @@ func (in Input) capped() Input {
 	e.Spec.Config = withProfile(e, e.Spec.Config)
 	e.Spec.Config[maxBufferKey] = strconv.FormatInt(in.RequestCap, 10)
 	e.Spec.Config[extraSizeKey] = strconv.FormatInt(record-in.RequestCap, 10)
-	in.Ensemble, in.Config, in.RequestCap = e, ConfigOf(e).With(in.Defaults), 0
+	in.Ensemble, in.Config, in.RequestCap = e, ConfigOf(e), 0
 	return in
 }
 

@@ -36,7 +36,7 @@ func TestBufferLimitsOfASpec(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := input(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Config, s.JVM.Flags = c.config, c.flags }).Ensemble
-			config := workload.ConfigOf(e).With(workload.AllDefaults())
+			config := workload.ConfigOf(e)
 			err := config.Check()
 			if (err != nil) != (c.refused != "") || (err != nil && !strings.Contains(err.Error(), c.refused)) {
 				t.Errorf("the error is %v, want %q", err, c.refused)
@@ -98,9 +98,8 @@ func TestVeryLargeFlagsStayValid(t *testing.T) {
 	t.Parallel()
 	for flag, warnings := range map[string]int{"-Djute.maxbuffer=0x7fffffff": 0, "-Djute.maxbuffer=1073741824": 0, "-Djute.maxbuffer=4294967296": 1} {
 		e := input(patched, javaFlag(flag)).Ensemble
-		before := workload.ConfigOf(e)
-		after := before.With(workload.AllDefaults())
-		err := workload.CheckBufferLimits(e, after.BufferLimits(), []workload.BufferLimits{before.BufferLimits()})
+		after := workload.ConfigOf(e)
+		err := workload.CheckBufferLimits(e, after.BufferLimits(), []workload.BufferLimits{after.BufferLimits()})
 		if err != nil || after.Check() != nil || len(after.Warnings()) != warnings {
 			t.Errorf("%s: %v, %v, %q", flag, err, after.Check(), after.Warnings())
 		}

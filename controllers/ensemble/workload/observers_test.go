@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -37,21 +36,5 @@ func TestObserverOverridesDoNotAffectVoters(t *testing.T) {
 		if diff := cmp.Diff(want, mustBuild(t, input(base, c.own))); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-	}
-}
-
-func TestVoterAgentUpdateDoesNotRestartObservers(t *testing.T) {
-	t.Parallel()
-	in := input(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Observers = v1alpha1.Observers{Replicas: 1, HeapMiB: 300} })
-	before := mustBuild(t, in)
-	in.Live, in.LiveObservers = &appsv1.StatefulSet{}, &appsv1.StatefulSet{}
-	in.Live.Annotations, in.LiveObservers.Annotations = before.StatefulSet.Annotations, before.Observers.Annotations
-	in.AgentImage, in.Ensemble.Spec.JVM.HeapMiB = "operator:next", 400
-	after := mustBuild(t, in)
-	if got := *after.StatefulSet.Spec.Template.Spec.InitContainers[0].Image; got != in.AgentImage {
-		t.Errorf("the voters' agent comes from %s", got)
-	}
-	if diff := cmp.Diff(before.Observers.Spec.Template, after.Observers.Spec.Template); diff != "" {
-		t.Errorf("the observers' template (-before +after):\n%s", diff)
 	}
 }

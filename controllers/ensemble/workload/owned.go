@@ -126,12 +126,12 @@ func prefixed(key string) bool {
 // validateProperties returns the findings that the user's properties add to those of the operator's defaults.
 func validateProperties(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, version zkconfig.Version) []lint.Finding {
 	already := map[lint.Finding]bool{}
-	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, nil, 0)), version) {
+	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, nil)), version) {
 		finding.Line = 0 // the user's keys shift the lines
 		already[finding] = true
 	}
 	var findings []lint.Finding
-	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, users, 0)), version) {
+	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, users)), version) {
 		// The agent purges a volume that fills up, regardless of the properties.
 		purged := finding.Rule == lint.Autopurge && finding.Severity == lint.Warning
 		if finding.Line = 0; !already[finding] && !purged {

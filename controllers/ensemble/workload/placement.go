@@ -120,7 +120,7 @@ const defaultMinZones = 3
 func zoneSpread(in Input, g group) *corev1ac.TopologySpreadConstraintApplyConfiguration {
 	p := &in.Ensemble.Spec.Placement
 	constraint := corev1ac.TopologySpreadConstraint().WithMaxSkew(1).WithTopologyKey(corev1.LabelTopologyZone).WithLabelSelector(g.selector())
-	byDefault := p.ZoneSpread == "" && len(p.TopologySpreadConstraints) == 0 && in.Defaults.Has(DefaultZoneSpread)
+	byDefault := p.ZoneSpread == "" && len(p.TopologySpreadConstraints) == 0
 	if byDefault || p.ZoneSpread == v1alpha1.ZoneSpreadPreferred {
 		return constraint.WithWhenUnsatisfiable(corev1.ScheduleAnyway)
 	}
@@ -128,7 +128,7 @@ func zoneSpread(in Input, g group) *corev1ac.TopologySpreadConstraintApplyConfig
 		return nil
 	}
 	zones := p.MinZones
-	if zones == 0 && g.component == v1alpha1.ComponentServer && in.Defaults.Has(DefaultMinZones) {
+	if zones == 0 && g.component == v1alpha1.ComponentServer && !in.Volumes.FewZones {
 		zones = defaultMinZones
 	}
 	if zones > 1 {

@@ -16,13 +16,13 @@ func (in Input) platformIDs() bool {
 	if chosen := in.Ensemble.Spec.Pod.UserIDs; chosen != "" {
 		return chosen == v1alpha1.UserIDsPlatform
 	}
-	return in.Defaults.Has(DefaultPlatformIDs)
+	return in.Volumes.PlatformIDs
 }
 
 // namespacesWithoutSCC are those in which OpenShift applies no security context constraints.
 var namespacesWithoutSCC = []string{"default", "kube-public", "kube-system", "openshift", "openshift-infra", "openshift-node"}
 
-// NeedsPlatformIDs reports whether a new ensemble on OpenShift gets [DefaultPlatformIDs]. One that
+// NeedsPlatformIDs reports whether a new ensemble on OpenShift gets [VolumeNeeds.PlatformIDs]. One that
 // names its user relies on another constraint than restricted-v2, or has chosen IDs in its range.
 func NeedsPlatformIDs(e *v1alpha1.ZooKeeperEnsemble) bool {
 	own := e.Spec.Pod.SecurityContext
@@ -32,10 +32,8 @@ func NeedsPlatformIDs(e *v1alpha1.ZooKeeperEnsemble) bool {
 // platformMetadata returns the labels and annotations of a member for service meshes and the
 // cluster autoscaler. Those of the spec override them.
 func platformMetadata(in Input, pod *corev1ac.PodSpecApplyConfiguration) (labels, annotations map[string]string) {
-	labels, annotations = mesh.Metadata(&in.Ensemble.Spec.Pod, in.Defaults.Has(DefaultMeshOptOut))
-	if in.Defaults.Has(DefaultEvictableVolumes) {
-		maps.Copy(annotations, evictableVolumes(pod))
-	}
+	labels, annotations = mesh.Metadata(&in.Ensemble.Spec.Pod)
+	maps.Copy(annotations, evictableVolumes(pod))
 	return labels, annotations
 }
 

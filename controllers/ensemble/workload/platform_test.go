@@ -20,10 +20,10 @@ import (
 )
 
 // bothTemplates are the Pod templates of the voters and of the observers.
-func bothTemplates(t *testing.T, defaults workload.DefaultSet, change func(*v1alpha1.ZooKeeperEnsembleSpec)) (both [2]corev1.PodTemplateSpec) {
+func bothTemplates(t *testing.T, needs workload.VolumeNeeds, change func(*v1alpha1.ZooKeeperEnsembleSpec)) (both [2]corev1.PodTemplateSpec) {
 	t.Helper()
 	in := input(withObservers, change)
-	in.Defaults = defaults
+	in.Volumes = needs
 	objects := mustBuild(t, in)
 	for i, set := range []*appsv1ac.StatefulSetApplyConfiguration{objects.StatefulSet, objects.Observers} {
 		both[i] = liveSet(t, set).Spec.Template
@@ -34,21 +34,20 @@ func bothTemplates(t *testing.T, defaults workload.DefaultSet, change func(*v1al
 func TestPlatformIDsAreOmitted(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		defaults workload.DefaultSet
-		field    v1alpha1.UserIDs
-		omitted  bool
+		ofVolumes bool
+		field     v1alpha1.UserIDs
+		omitted   bool
 	}{
-		{0, "", false},
-		{workload.AllDefaults(), "", false},
-		{0, v1alpha1.UserIDsPlatform, true},
-		{workload.DefaultPlatformIDs, "", true},
-		{workload.DefaultPlatformIDs, v1alpha1.UserIDsFixed, false},
+		{false, "", false},
+		{false, v1alpha1.UserIDsPlatform, true},
+		{true, "", true},
+		{true, v1alpha1.UserIDsFixed, false},
 	} {
-		for _, pod := range bothTemplates(t, c.defaults, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.UserIDs = c.field }) {
+		for _, pod := range bothTemplates(t, workload.VolumeNeeds{PlatformIDs: c.ofVolumes}, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.UserIDs = c.field }) {
 			got := pod.Spec.SecurityContext
 			for _, id := range []*int64{got.RunAsUser, got.RunAsGroup, got.FSGroup} {
 				if (id == nil) != c.omitted || !*got.RunAsNonRoot {
-					t.Errorf("with the defaults %q and userIDs %q: %v", c.defaults, c.field, got)
+					t.Errorf("with platform IDs on the volumes (%t) and userIDs %q: %v", c.ofVolumes, c.field, got)
 				}
 			}
 		}
@@ -59,16 +58,15 @@ func TestZoneSpreadDefaults(t *testing.T) {
 	t.Parallel()
 	const zone = corev1.LabelTopologyZone
 	const soft, hard = zone + " ScheduleAnyway", zone + " DoNotSchedule"
-	all, required := workload.AllDefaults(), v1alpha1.ZoneSpreadRequired
+	all, few, required := workload.VolumeNeeds{}, workload.VolumeNeeds{FewZones: true}, v1alpha1.ZoneSpreadRequired
 	racks := []corev1.TopologySpreadConstraint{{MaxSkew: 1, TopologyKey: "rack", WhenUnsatisfiable: corev1.ScheduleAnyway}}
 	for name, c := range map[string]struct {
-		defaults  workload.DefaultSet
+		needs     workload.VolumeNeeds
 		placement v1alpha1.Placement
 		want      [2]string // voters, observers
 	}{
-		"existing":                {0, v1alpha1.Placement{}, [2]string{}},
-		"existing, required":      {0, v1alpha1.Placement{ZoneSpread: required}, [2]string{hard, hard}},
-		"existing, with minZones": {0, v1alpha1.Placement{ZoneSpread: required, MinZones: 2}, [2]string{hard + " 2", hard + " 2"}},
+		"existing, required":      {few, v1alpha1.Placement{ZoneSpread: required}, [2]string{hard, hard}},
+		"existing, with minZones": {few, v1alpha1.Placement{ZoneSpread: required, MinZones: 2}, [2]string{hard + " 2", hard + " 2"}},
 		"new":                     {all, v1alpha1.Placement{}, [2]string{soft, soft}},
 		"new, disabled":           {all, v1alpha1.Placement{ZoneSpread: v1alpha1.ZoneSpreadDisabled}, [2]string{}},
 		"new, required":           {all, v1alpha1.Placement{ZoneSpread: required}, [2]string{hard + " 3", hard}},
@@ -76,7 +74,7 @@ func TestZoneSpreadDefaults(t *testing.T) {
 		"new, over racks":         {all, v1alpha1.Placement{TopologySpreadConstraints: racks}, [2]string{"rack ScheduleAnyway", "rack ScheduleAnyway"}},
 	} {
 		var got [2]string
-		for i, pod := range bothTemplates(t, c.defaults, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Placement = c.placement }) {
+		for i, pod := range bothTemplates(t, c.needs, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Placement = c.placement }) {
 			for _, constraint := range pod.Spec.TopologySpreadConstraints {
 				got[i] += constraint.TopologyKey + " " + string(constraint.WhenUnsatisfiable)
 				if constraint.MinDomains != nil {
@@ -94,27 +92,23 @@ func TestMeshLabelsAndAnnotations(t *testing.T) {
 	t.Parallel()
 	const noAmbient, noLinkerd, noIstio = "istio.io/dataplane-mode=none", ",linkerd.io/inject=disabled", ",sidecar.istio.io/inject=false"
 	const ports = "traffic.sidecar.istio.io/excludeInboundPorts"
-	all := workload.AllDefaults()
 	for name, c := range map[string]struct {
-		defaults workload.DefaultSet
-		pod      v1alpha1.PodTemplate
-		want     string
+		pod  v1alpha1.PodTemplate
+		want string
 	}{
-		"existing":           {0, v1alpha1.PodTemplate{}, ""},
-		"existing, disabled": {0, v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshDisabled}, noAmbient + noLinkerd + noIstio},
-		"new":                {all, v1alpha1.PodTemplate{}, noAmbient + noLinkerd + noIstio},
-		"sidecar":            {all, v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshSidecar}, noAmbient},
-		"ambient":            {all, v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshAmbient}, "istio.io/dataplane-mode=ambient" + noLinkerd + noIstio},
-		"an own label":       {all, v1alpha1.PodTemplate{Labels: labels.Set{mesh.IstioMode: "ambient"}}, "istio.io/dataplane-mode=ambient" + noLinkerd + noIstio},
-		"an own annotation":  {all, v1alpha1.PodTemplate{Annotations: labels.Set{mesh.LinkerdInject: "enabled"}}, noAmbient + ",linkerd.io/inject=enabled" + noIstio},
-		"excluded ports":     {all, v1alpha1.PodTemplate{Annotations: labels.Set{ports: "2888"}}, noAmbient + noLinkerd + "," + ports + "=2888"},
+		"disabled":          {v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshDisabled}, noAmbient + noLinkerd + noIstio},
+		"new":               {v1alpha1.PodTemplate{}, noAmbient + noLinkerd + noIstio},
+		"sidecar":           {v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshSidecar}, noAmbient},
+		"ambient":           {v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshAmbient}, "istio.io/dataplane-mode=ambient" + noLinkerd + noIstio},
+		"an own label":      {v1alpha1.PodTemplate{Labels: labels.Set{mesh.IstioMode: "ambient"}}, "istio.io/dataplane-mode=ambient" + noLinkerd + noIstio},
+		"an own annotation": {v1alpha1.PodTemplate{Annotations: labels.Set{mesh.LinkerdInject: "enabled"}}, noAmbient + ",linkerd.io/inject=enabled" + noIstio},
+		"excluded ports":    {v1alpha1.PodTemplate{Annotations: labels.Set{ports: "2888"}}, noAmbient + noLinkerd + "," + ports + "=2888"},
 		"Istio's annotation": {
-			all,
 			v1alpha1.PodTemplate{ServiceMesh: v1alpha1.ServiceMeshDisabled, Annotations: labels.Set{mesh.IstioInject: "true"}},
 			noAmbient + noLinkerd + ",sidecar.istio.io/inject=true",
 		},
 	} {
-		for _, pod := range bothTemplates(t, c.defaults, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod = c.pod }) {
+		for _, pod := range bothTemplates(t, workload.VolumeNeeds{}, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod = c.pod }) {
 			if got := labels.Set(mesh.Only(labels.Merge(pod.Annotations, pod.Labels))).String(); got != c.want {
 				t.Errorf("%s: got %s, want %s", name, got, c.want)
 			}
@@ -124,16 +118,13 @@ func TestMeshLabelsAndAnnotations(t *testing.T) {
 
 func TestNoEmptyDirOfANewEnsembleBlocksScaleDown(t *testing.T) {
 	t.Parallel()
-	for _, pod := range bothTemplates(t, workload.AllDefaults(), secure) {
+	for _, pod := range bothTemplates(t, workload.VolumeNeeds{}, secure) {
 		safe := strings.Split(pod.Annotations[v1alpha1.AnnotationSafeToEvictVolumes], ",")
 		for _, v := range pod.Spec.Volumes {
 			if slices.Contains(safe, v.Name) != (v.EmptyDir != nil) {
 				t.Errorf("the volume %s is wrong in %v", v.Name, safe)
 			}
 		}
-	}
-	if got, has := bothTemplates(t, 0, secure)[0].Annotations[v1alpha1.AnnotationSafeToEvictVolumes]; has {
-		t.Errorf("an existing ensemble is annotated with %q", got)
 	}
 }
 

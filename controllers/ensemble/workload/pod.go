@@ -38,7 +38,7 @@ func podTemplate(in Input, g group, config string) (*corev1ac.PodTemplateSpecApp
 	maps.Copy(labels, e.Spec.Pod.Labels)
 	maps.Copy(labels, g.labels())
 	maps.Copy(annotations, e.Spec.Pod.Annotations)
-	maps.Copy(annotations, in.Defaults.Annotations())
+	maps.Copy(annotations, in.Volumes.Annotations())
 	if in.SuperuserHash != "" {
 		annotations[SuperuserHashAnnotation] = in.SuperuserHash
 	}
@@ -82,7 +82,7 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	if e.Spec.ReplayProtection == v1alpha1.ReplayProtectionDisabled {
 		addFlag(&spec.Containers[0], agentapi.FlagReplayProtection, "false")
 	}
-	if in.Defaults.OmitsElectionSnapshot(&e.Spec) {
+	if OmitsElectionSnapshot(&e.Spec) {
 		addFlag(&spec.Containers[0], agentapi.FlagElectionSnapshot, "false")
 	}
 	addTLS(spec, in)
@@ -207,7 +207,7 @@ func environment(in Input) ([]*corev1ac.EnvVarApplyConfiguration, error) {
 	flags := slices.Concat([]string{
 		"-XX:+ExitOnOutOfMemoryError",
 		"-Djava.security.properties=" + agentapi.ConfigDir + "/" + agentapi.JavaSecurity,
-	}, collectorFlags(in), bufferFlags(e), loggingFlags(e), saslFlags(e), maxBufferFlags(e), e.Spec.JVM.Flags)
+	}, collectorFlags(e), bufferFlags(e), loggingFlags(e), saslFlags(e), maxBufferFlags(e), e.Spec.JVM.Flags)
 	addresses := "status.podIP"
 	if e.Spec.Network.IPFamily != "" {
 		addresses = "status.podIPs"

@@ -15,7 +15,6 @@ type profile struct {
 	words  []string
 }
 
-// profiles must not change once released: a change would restart the members.
 var profiles = map[v1alpha1.Profile]profile{
 	// Brokers accept responses of 4 MiB, and the controller writes assignments of that size.
 	v1alpha1.ProfileKafka: {config: map[string]string{maxBufferKey: "4194304"}},
@@ -76,11 +75,8 @@ func withProfile(e *v1alpha1.ZooKeeperEnsemble, users map[string]string) map[str
 const whitelistKey = "4lw.commands.whitelist"
 
 // whitelist adds the words of the defaults, the profile and the spec to those that the operator needs.
-func whitelist(needed string, e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet) string {
-	added := slices.Clone(profiles[e.Spec.Profile].words)
-	if defaults.Has(DefaultConfCommand) {
-		added = append(added, "conf")
-	}
+func whitelist(needed string, e *v1alpha1.ZooKeeperEnsemble) string {
+	added := append([]string{"conf"}, profiles[e.Spec.Profile].words...)
 	for _, word := range e.Spec.FourLetterWords {
 		added = append(added, string(word))
 	}

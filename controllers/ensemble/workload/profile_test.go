@@ -53,19 +53,18 @@ func TestTheSpecOverridesItsProfile(t *testing.T) {
 func TestFourLetterWordsAddToThoseOfTheOperator(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		defaults workload.DefaultSet
-		profile  v1alpha1.Profile
-		words    []v1alpha1.FourLetterWord
-		want     string
+		profile v1alpha1.Profile
+		words   []v1alpha1.FourLetterWord
+		want    string
 	}{
-		{0, "", nil, ""},
-		{0, "", []v1alpha1.FourLetterWord{"ruok"}, ""},
-		{0, v1alpha1.ProfileSolr, nil, ",conf"},
-		{workload.AllDefaults(), "", []v1alpha1.FourLetterWord{"conf"}, ",conf"},
-		{workload.AllDefaults(), v1alpha1.ProfileHBase, []v1alpha1.FourLetterWord{"stat", "cons"}, ",conf,cons,stat"},
+		{"", nil, ",conf"},
+		{"", []v1alpha1.FourLetterWord{"ruok"}, ",conf"},
+		{v1alpha1.ProfileSolr, nil, ",conf"},
+		{"", []v1alpha1.FourLetterWord{"conf"}, ",conf"},
+		{v1alpha1.ProfileHBase, []v1alpha1.FourLetterWord{"stat", "cons"}, ",conf,cons,stat"},
 	} {
 		e := input(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Profile, s.FourLetterWords = c.profile, c.words }).Ensemble
-		if got, _ := workload.ConfigOf(e).With(c.defaults).Properties.Get("4lw.commands.whitelist"); got != "srvr,mntr,ruok,isro"+c.want {
+		if got, _ := workload.ConfigOf(e).Properties.Get("4lw.commands.whitelist"); got != "srvr,mntr,ruok,isro"+c.want {
 			t.Errorf("%+v: the servers allow %s", c, got)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // Defaults returns the properties of every zoo.cfg, except paths and members. Users can override those that the catalogue
-// allows. The values are fixed within an API version, because a change would restart servers.
+// allows.
 func Defaults() zkconfig.Properties {
 	return zkconfig.PropertiesOf(map[string]string{
 		"tickTime":                  "2000",
@@ -52,36 +52,17 @@ type Config struct {
 	Findings []lint.Finding
 
 	ensemble *v1alpha1.ZooKeeperEnsemble
-	defaults DefaultSet
-	// variants holds the results of [Config.With], and is shared by all of them.
-	variants *sync.Map
 	// These are computed once, because the controller reuses a Config until the spec changes.
 	checked  func() error
 	rendered func() map[string]string
 }
 
-// ConfigOf composes the zoo.cfg of an ensemble with the empty [DefaultSet].
+// ConfigOf composes the zoo.cfg of an ensemble.
 func ConfigOf(e *v1alpha1.ZooKeeperEnsemble) *Config {
-	c := &Config{Properties: propertiesWith(e, e.Spec.Config, 0), ensemble: e, variants: &sync.Map{}}
+	c := &Config{Properties: propertiesWith(e, e.Spec.Config), ensemble: e}
 	c.Findings = c.findings()
 	c.checked, c.rendered = sync.OnceValue(c.checkSpec), sync.OnceValue(c.files)
 	return c
-}
-
-// With returns the zoo.cfg of the same spec with other defaults. Equal defaults give the same pointer.
-func (c *Config) With(defaults DefaultSet) *Config {
-	if defaults == c.defaults {
-		return c
-	}
-	known, ok := c.variants.Load(defaults)
-	if !ok {
-		variant := *c
-		variant.defaults, variant.Properties = defaults, propertiesWith(c.ensemble, c.ensemble.Spec.Config, defaults)
-		variant.checked, variant.rendered = sync.OnceValue(variant.checkSpec), sync.OnceValue(variant.files)
-		known, _ = c.variants.LoadOrStore(defaults, &variant)
-	}
-	config, _ := known.(*Config)
-	return config
 }
 
 // IsFor reports whether the zoo.cfg was composed from the spec that its ensemble has now.
@@ -89,7 +70,7 @@ func (c *Config) IsFor(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return reflect.DeepEqual(&c.ensemble.Spec, &e.Spec)
 }
 
-func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, later DefaultSet) zkconfig.Properties {
+func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string) zkconfig.Properties {
 	values := map[string]string{}
 	defaults := Defaults()
 	for _, p := range defaults {
@@ -98,9 +79,7 @@ func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, late
 	if WantsClientTLS(e) {
 		maps.Copy(values, clientProtocols)
 	}
-	if later.Has(DefaultLargeTransactions) {
-		values[extraSizeKey] = strconv.FormatInt(extraSizeFor(maxBuffer(e)), 10)
-	}
+	values[extraSizeKey] = strconv.FormatInt(extraSizeFor(maxBuffer(e)), 10)
 	maps.Copy(values, withProfile(e, users))
 	delete(values, maxBufferKey)
 	maps.Copy(values, clientTLSProperties(e))
@@ -109,7 +88,7 @@ func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, late
 			values[p.Key] = p.Value
 		}
 	}
-	values[whitelistKey] = whitelist(values[whitelistKey], e, later)
+	values[whitelistKey] = whitelist(values[whitelistKey], e)
 	values["dataDir"], values["dataLogDir"] = agentapi.DataDir, logDir(e)
 	return zkconfig.PropertiesOf(values)
 }

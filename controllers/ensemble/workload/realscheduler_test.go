@@ -86,7 +86,6 @@ func scheduleVoter(t *testing.T, c client.Client, in workload.Input, zone string
 func TestProductionExampleSurvivesAZoneOutage(t *testing.T) {
 	t.Parallel()
 	c, in := startScheduler(t), input()
-	in.Defaults = workload.AllDefaults()
 	require.NoError(t, yaml.UnmarshalStrict([]byte(readPage(t, "examples/production.yaml")), in.Ensemble))
 	if warnings := workload.ConfigOf(in.Ensemble).Warnings(); len(warnings) > 0 {
 		t.Errorf("the example has the warnings %q", warnings)

@@ -25,7 +25,7 @@ func statefulSet(in Input, g group, template hashedTemplate) (*appsv1ac.Stateful
 			agentImageAnnotation:   in.AgentImage,
 			versionAnnotation:      e.Spec.Version,
 		}).
-		WithAnnotations(in.Defaults.Annotations()).
+		WithAnnotations(in.Volumes.Annotations()).
 		WithAnnotations(repositoryAnnotations(in)).
 		WithAnnotations(optOuts(g.live(in))).
 		WithAnnotations(held(in, g.live(in), template.hash)).
@@ -40,7 +40,7 @@ func statefulSet(in Input, g group, template hashedTemplate) (*appsv1ac.Stateful
 				WithWhenDeleted(appsv1.RetainPersistentVolumeClaimRetentionPolicyType).
 				WithWhenScaled(appsv1.RetainPersistentVolumeClaimRetentionPolicyType)).
 			WithSelector(g.selector()).
-			WithTemplate(withMirror(in, template.withAgent(in.AgentImage))).
+			WithTemplate(withMirror(in, template.template)).
 			WithVolumeClaimTemplates(claims...)), nil
 }
 

@@ -75,7 +75,7 @@ func claims(in Input, g group) ([]*corev1ac.PersistentVolumeClaimApplyConfigurat
 	}
 	claims := newClaims(in.Ensemble, g)
 	for _, claim := range claims {
-		claim.WithAnnotations(in.Defaults.Annotations())
+		claim.WithAnnotations(in.Volumes.Annotations())
 	}
 	return claims, nil
 }

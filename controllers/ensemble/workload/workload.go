@@ -23,10 +23,9 @@ type Input struct {
 	// OperatorNamespace is where the operator's Pods run. When it is empty, for
 	// an operator outside the cluster, the agent's port is open to nobody.
 	OperatorNamespace string
-	// AgentImage is the image that holds the operator's own agent. The members keep the one
-	// that they have for as long as their template stays, see [agentImage].
+	// AgentImage is the image that holds the agent.
 	AgentImage string
-	// ServerRepository replaces the repository of the official image unless it is empty. Like AgentImage, it
+	// ServerRepository replaces the repository of the official image unless it is empty. It
 	// applies with the next change of the template.
 	ServerRepository string
 	// Replicas and ObserverReplicas of the StatefulSets. They are the caller's
@@ -64,8 +63,10 @@ type Input struct {
 	PreferClose bool
 	// Life is that of the ensemble.
 	Life agentapi.Life
-	// Defaults are those that the ensemble runs with. They are the caller's decision, see [NextDefaults].
-	Defaults DefaultSet
+	// Volumes is what the existing volumes need.
+	Volumes VolumeNeeds
+	// Upgrade is the state of the ensemble in the rollout after an operator upgrade.
+	Upgrade UpgradeState
 	// RequestCap replaces the jute.maxbuffer of the spec unless it is 0, see [RequestCap].
 	RequestCap int64
 	// OmitClientPorts says that new server lines have no client port.
@@ -79,7 +80,6 @@ func (in Input) prepared() Input {
 	if in.Config == nil {
 		in.Config = ConfigOf(in.Ensemble)
 	}
-	in.Config = in.Config.With(in.Defaults)
 	if in.RequestCap > 0 && in.Config.Check() == nil {
 		return in.capped()
 	}
@@ -115,7 +115,7 @@ func Build(in Input) (Objects, error) {
 	if err != nil {
 		return Objects{}, err
 	}
-	in.AgentImage, in.ServerRepository = agentImage(in.Live, servers.hash, in.AgentImage), serverRepository(in, in.Live, servers.hash)
+	in.ServerRepository = serverRepository(in, in.Live, servers.hash)
 	objects := Objects{
 		ConfigMap:      config,
 		ServersService: serversService(in),
@@ -132,6 +132,7 @@ func Build(in Input) (Objects, error) {
 	if objects.StatefulSet, err = statefulSet(in, voters(in.Ensemble.Name), servers); err != nil {
 		return Objects{}, err
 	}
+	objects.StatefulSet.WithAnnotations(in.Upgrade.Annotations())
 	if in.Ensemble.Spec.Observers.Replicas == 0 && in.LiveObservers == nil {
 		return objects, nil
 	}
@@ -140,7 +141,7 @@ func Build(in Input) (Objects, error) {
 	if err != nil {
 		return Objects{}, err
 	}
-	in.AgentImage, in.ServerRepository = agentImage(in.LiveObservers, others.hash, in.AgentImage), serverRepository(in, in.LiveObservers, others.hash)
+	in.ServerRepository = serverRepository(in, in.LiveObservers, others.hash)
 	if objects.Observers, err = statefulSet(in, observers(in.Ensemble.Name), others); err != nil {
 		return Objects{}, err
 	}

@@ -51,13 +51,10 @@ func HasProxy(pod *corev1.Pod) bool {
 }
 
 // Metadata returns the labels and annotations for spec.pod.serviceMesh. It leaves out each key
-// that the spec sets itself. With optOut, an empty serviceMesh opts out of every mesh except one
+// that the spec sets itself. An empty serviceMesh opts out of every mesh except one
 // whose sidecar the spec configures.
-func Metadata(pod *v1alpha1.PodTemplate, optOut bool) (labels, annotations map[string]string) {
+func Metadata(pod *v1alpha1.PodTemplate) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
-	if pod.ServiceMesh == "" && !optOut {
-		return labels, annotations
-	}
 	own := slices.AppendSeq(slices.Collect(maps.Keys(pod.Labels)), maps.Keys(pod.Annotations))
 	// Istio also reads its key as an annotation, which a label would override.
 	add := func(to map[string]string, key, value string, configured func(string) bool) {
@@ -75,6 +72,12 @@ func Metadata(pod *v1alpha1.PodTemplate, optOut bool) (labels, annotations map[s
 		}
 	}
 	return labels, annotations
+}
+
+// OptsOutByDefault reports whether a spec opts out of every mesh only because it has no mesh settings.
+func OptsOutByDefault(pod *v1alpha1.PodTemplate) bool {
+	labels, annotations := Metadata(pod)
+	return pod.ServiceMesh == "" && labels[IstioInject] != "" && labels[IstioMode] != "" && annotations[LinkerdInject] != ""
 }
 
 func configuresIstio(key string) bool {

@@ -105,7 +105,7 @@ func (j *comparisonJob) container(ctx context.Context, job treecompare.Job, memb
 // comparisonPod can run where a server runs. The server owns it, in case this command is killed.
 func comparisonPod(container corev1.Container, server *corev1.Pod) *corev1.Pod {
 	id := rand.String(10)
-	labels, annotations := mesh.Metadata(&v1alpha1.PodTemplate{}, true)
+	labels, annotations := mesh.Metadata(&v1alpha1.PodTemplate{})
 	labels[treecompare.JobLabel] = id
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{

@@ -104,7 +104,7 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	view.checkPods(ctx, c, o, pods, f)
 	steps, last := view.forecast(o)
 	for _, s := range steps {
-		f.Steps = append(f.Steps, stepOf(next, s, o, view.omitsElectionSnapshot()))
+		f.Steps = append(f.Steps, stepOf(next, s, o, workload.OmitsElectionSnapshot(&view.next.Spec)))
 	}
 	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
 	f.endAtRefusal()

@@ -112,6 +112,13 @@ func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 	if err != nil {
 		return byGroup, err
 	}
+	if voters := s.sets[plan.Voters]; voters != nil && workload.UpgradeStateOf(voters).Waits() {
+		waiting, err := workload.UpgradeWaiting(s.next)
+		for g, set := range s.sets {
+			byGroup[g].changes = set != nil && waiting != workload.UpgradeStateOf(voters)
+		}
+		return byGroup, err
+	}
 	reason := kube.ConditionOf(s.current, v1alpha1.ConditionReady).Reason
 	if voters := s.sets[plan.Voters]; voters != nil && (reason == v1alpha1.ReasonAsSpecified || reason == v1alpha1.ReasonFollowing) {
 		current, err := s.build(s.current, workload.ConfigOf(s.current))
@@ -146,12 +153,10 @@ func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Conf
 	}
 	if set != nil {
 		in.AgentImage, in.ServerRepository = workload.ImagesOf(set)
+		in.Volumes = workload.VolumeNeedsOf(e, set)
 		in.Life = workload.LifeOf(&set.Spec.Template.Spec)
 		in.SuperuserHash = set.Spec.Template.Annotations[workload.SuperuserHashAnnotation]
 		in.CredentialsHash = set.Spec.Template.Annotations[workload.CredentialsHashAnnotation]
-	}
-	if in.Defaults = workload.AllDefaults(); set != nil {
-		in.Defaults = workload.NextDefaults(in, workload.NoRestart)
 	}
 	objects, err := workload.Build(in)
 	return [2]*appsv1ac.StatefulSetApplyConfiguration{plan.Voters: objects.StatefulSet, plan.Observers: objects.Observers}, err

@@ -32,7 +32,7 @@ func (s *clusterView) requestCap(config *workload.Config) int64 {
 	if !known {
 		return 0
 	}
-	return workload.RequestCap(config.With(workload.AllDefaults()).BufferLimits(), template, nil)
+	return workload.RequestCap(config.BufferLimits(), template, nil)
 }
 
 // checkBufferLimits returns why the operator would reject the buffer limits of the next spec.
@@ -45,7 +45,7 @@ func (s *clusterView) checkBufferLimits() error {
 	if err != nil || workload.IsHeld(next[plan.Voters], s.sets[plan.Voters]) {
 		return err
 	}
-	return workload.CheckBufferLimits(s.next, s.config.With(workload.AllDefaults()).BufferLimits(), []workload.BufferLimits{template})
+	return workload.CheckBufferLimits(s.next, s.config.BufferLimits(), []workload.BufferLimits{template})
 }
 
 // rolloutCount returns how many Pod templates lead to the next spec.
@@ -61,18 +61,11 @@ func (s *clusterView) templateNotes(o *plan.Observation) (notes []string) {
 	if !o.Groups[plan.Voters].Hold.Changes {
 		return nil
 	}
-	if pending := workload.DefaultsOf(s.sets[plan.Voters]).Pending(); pending != "" {
-		notes = append(notes, "This rolling update also applies new protective defaults: "+pending)
+	if workload.UpgradeStateOf(s.sets[plan.Voters]).Waits() {
+		notes = append(notes, "The ensemble waits for its update after an operator upgrade. Any change except scaling starts that update")
 	}
 	if s.requestCap(s.config) > 0 {
 		notes = append(notes, "jute.maxbuffer is raised in two rolling updates. Clients can send larger requests after the second")
 	}
 	return notes
-}
-
-func (s *clusterView) omitsElectionSnapshot() bool {
-	if set := s.sets[plan.Voters]; set != nil {
-		return workload.DefaultsOf(set).OmitsElectionSnapshot(&s.next.Spec)
-	}
-	return workload.AllDefaults().OmitsElectionSnapshot(&s.next.Spec)
 }

@@ -56,7 +56,6 @@ func (ex *Executor) dryRunNewDataGeneration(ctx context.Context, snap *state.Sna
 	if len(next.TerminatingObjects) > 0 {
 		return kube.Terminating(next.TerminatingObjects[0])
 	}
-	next.Input.Defaults = next.NextDefaults(next.Input)
 	if next.Desired, err = workload.Build(next.Input); err != nil {
 		return err
 	}

@@ -72,9 +72,9 @@ func closedFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
 }
 
 // createFormation creates the formation record. As the first object of an ensemble, it also records the
-// owning operator and the defaults.
+// owning operator and what the volumes need.
 func (ex *Executor) createFormation(ctx context.Context, snap *state.Snapshot, record *corev1.ConfigMap) error {
-	record.Annotations = snap.Input.Defaults.Annotations()
+	record.Annotations = snap.Input.Volumes.Annotations()
 	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, ex.Owner.Name)
 	return ex.createRecord(ctx, record)
 }

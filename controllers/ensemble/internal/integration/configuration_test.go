@@ -47,7 +47,7 @@ func (h *harness) awaitRequestLimit(e *v1alpha1.ZooKeeperEnsemble, size int64) {
 func TestAProfileRaisesTheRequestLimitOfAnExistingEnsembleSafely(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.withoutDefaults(3)
+	e := h.settled(3)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Profile = v1alpha1.ProfilePulsar })
 	h.awaitRequestLimit(e, 10<<20)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Profile = "" })

@@ -189,14 +189,12 @@ func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 	}
 }
 
-// The reverted template equals the earlier one, even if the operator was upgraded in between.
+// The reverted template equals the earlier one.
 func TestRevertedSpecRestartsOnlyTheFailedMember(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
 	before := h.Pods()
-	h.AgentImage = "agent:2"
-	h.Operators[0].Restart()
 	badRevision(h, e)
 	h.AwaitSettled(e)
 	replaced := 0

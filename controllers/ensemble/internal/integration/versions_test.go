@@ -3,8 +3,6 @@ package integration
 import (
 	"testing"
 
-	appsv1 "k8s.io/api/apps/v1"
-	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
@@ -65,30 +63,6 @@ func TestVersionChangesFollowTheUpgradeRules(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7" })
 	h.AwaitSettled(e)
 	h.expectSamePods(before)
-}
-
-func TestOperatorUpgradeRestartsNoPod(t *testing.T) {
-	t.Parallel()
-	h := newHarness(t)
-	stop := h.RunManager()
-	e := h.createEnsemble(3)
-	h.awaitReady(e)
-	var before, after appsv1.StatefulSet
-	h.Read("zk", &before)
-	stop()
-	h.AgentImage = "agent:2"
-	h.RunManager()
-	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Disruption.Budget = v1alpha1.BudgetNone })
-	h.awaitReady(e)
-	h.Eventually("the budget is gone", func() bool { return !h.Read("zk", &policyv1.PodDisruptionBudget{}) })
-	h.Read("zk", &after)
-	if before.Generation != after.Generation {
-		t.Errorf("the StatefulSet changed from generation %d to %d", before.Generation, after.Generation)
-	}
-	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{"-Xss512k"} })
-	h.Eventually("a template that changes anyway takes the new agent", func() bool {
-		return h.Read("zk", &after) && after.Spec.Template.Spec.InitContainers[0].Image == "agent:2"
-	})
 }
 
 // The upgrade rules must not block the correction.

@@ -39,14 +39,11 @@ func (ob *Observer) observeAccess(_ context.Context, snap *state.Snapshot) error
 
 // omitsClientPorts reports whether server lines are to have no client port. Without
 // spec.serverLines, an ensemble keeps the form that it has.
-func omitsClientPorts(snap *state.Snapshot, defaults workload.DefaultSet) bool {
+func omitsClientPorts(snap *state.Snapshot) bool {
 	if listed, specified := workload.WantsClientPorts(snap.Ensemble); specified {
 		return !listed
 	}
-	if len(snap.RecordedMembership.Servers) > 0 {
-		return !snap.RecordedMembership.ListsClientPorts()
-	}
-	return defaults.Has(workload.DefaultNoClientPorts)
+	return !snap.RecordedMembership.ListsClientPorts()
 }
 
 // collectClientAccess records the client access settings of each Pod and Pod template, in addition to those

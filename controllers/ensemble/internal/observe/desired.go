@@ -22,17 +22,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// defaultsWarning names the protective defaults that wait for the next rolling update.
-func defaultsWarning(snap *state.Snapshot) []string {
-	if snap.VoterSet == nil {
-		return nil
-	}
-	if pending := workload.DefaultsOf(snap.VoterSet).Pending(); pending != "" {
-		return []string{"The next rolling update applies new protective defaults: " + pending + ". To apply them now, run: kubectl zk restart " + snap.Ensemble.Name}
-	}
-	return nil
-}
-
 // optional returns a managed object that Pods do not need in order to start.
 func optional[E any, T kube.Configuration[E, T]](desired T) state.ManagedObject {
 	return state.ManagedObject{Desired: desired, Draft: func() (*kube.Draft, error) { return kube.DraftOf(desired) }}
@@ -74,8 +63,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
 	}
 	in.RequestCap = requestCap(snap)
-	in.Defaults = snap.NextDefaults(in)
-	in.Config, in.OmitClientPorts = in.Config.With(in.Defaults), omitsClientPorts(snap, in.Defaults)
+	in.Volumes, in.Upgrade, in.OmitClientPorts = snap.VolumeNeeds(), snap.Upgrade, omitsClientPorts(snap)
 	return in
 }
 
@@ -123,9 +111,8 @@ func (ob *Observer) domainWarning(snap *state.Snapshot) []string {
 // observeDesired computes the desired objects, unless nothing has changed since they were last found up to
 // date.
 func (ob *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) error {
-	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), ob.domainWarning(snap), defaultsWarning(snap), skippedDNSCheckWarning(snap))
+	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), ob.domainWarning(snap), skippedDNSCheckWarning(snap))
 	snap.Input = ob.input(snap)
-	snap.Config = snap.Input.Config
 	if last := ob.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
 		snap.CachedComparison = last
 		return observeTemplateChanges(snap)
@@ -212,7 +199,7 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 
 // buildObjects builds the desired objects. The first error result reports an invalid spec.
 func buildObjects(snap *state.Snapshot) (o workload.Objects, invalid, err error) {
-	if invalid = cmp.Or(checkMigration(snap), checkChange(snap, snap.ConfigsInUse()), snap.Credentials.Invalid); invalid != nil {
+	if invalid = cmp.Or(checkUpgrade(snap), checkMigration(snap), checkChange(snap, snap.ConfigsInUse()), snap.Credentials.Invalid); invalid != nil {
 		return o, invalid, nil
 	}
 	in := snap.Input
@@ -225,6 +212,10 @@ func buildObjects(snap *state.Snapshot) (o workload.Objects, invalid, err error)
 	case snap.Facts.Life.Ends: // all members are being stopped, so there is no reason to withhold the template
 	case snap.Ensemble.Spec.Update.Paused:
 		snap.Facts.Update.Withheld, err = withhold(snap, &o)
+	case in.Upgrade.Waits(): // the planner treats the live templates as the specified ones
+		if _, err = withhold(snap, &o); err == nil {
+			o.StatefulSet.WithAnnotations(in.Upgrade.Annotations())
+		}
 	case in.Complete && snap.Facts.Record != nil && snap.VoterSet != nil && !state.RolledOut(snap.VoterSet):
 		_, err = withhold(snap, &o) // pin the revision that all members run before applying a newer one
 	}

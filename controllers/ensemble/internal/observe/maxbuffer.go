@@ -42,7 +42,7 @@ func runningLimits(snap *state.Snapshot) (running []workload.BufferLimits) {
 // requestCap returns [workload.RequestCap] for the next Pod template. If the StatefulSet was deleted,
 // a Pod stands in for its template.
 func requestCap(snap *state.Snapshot) int64 {
-	desired := snap.Config.With(workload.AllDefaults()).BufferLimits()
+	desired := snap.Config.BufferLimits()
 	if !hasData(snap) || desired.Request == workload.DefaultMaxBuffer {
 		return 0
 	}

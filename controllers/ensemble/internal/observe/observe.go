@@ -20,7 +20,7 @@ import (
 
 // Observe builds a snapshot by reading the Kubernetes objects and querying the members.
 func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
-	snap := &state.Snapshot{Clock: ob.Clock, Ensemble: e, Config: ob.zooCfgs.configOf(e)}
+	snap := &state.Snapshot{Clock: ob.Clock, Ensemble: e, Config: ob.zooCfgs.configOf(e), AgentImage: ob.Settings.AgentImage}
 	for _, step := range []struct {
 		operation string
 		run       func(context.Context, *state.Snapshot) error
@@ -39,9 +39,10 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"find deleted data files", ob.observeDeletedFiles},
 		{"compare the members' data", ob.observeConsistency},
 		{"find Pods of an earlier data generation", ob.observeDataGeneration},
+		{"read the SASL credentials", ob.observeCredentials},
+		{"check the rollout after an operator upgrade", ob.observeUpgrade},
 		{"read the TLS state", ob.observeTLS},
 		{"determine the client access settings", ob.observeAccess},
-		{"read the SASL credentials", ob.observeCredentials},
 		{"check the superuser Secret", validateSuperuser},
 		{"check the client TLS Secret", ob.validateClientTLS},
 		{"detect OpenShift", ob.observeOpenShift},

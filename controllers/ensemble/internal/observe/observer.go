@@ -30,6 +30,7 @@ type Settings struct {
 	AgentImage    string
 	ClusterDomain string
 	Namespace     string // of the operator
+	Operator      string // its name in the ensembles that it owns
 	Kubernetes    kube.Version
 
 	DomainDetected bool // ClusterDomain was not configured by a user
@@ -61,6 +62,7 @@ type Caches struct {
 	deletions        state.Cache[map[int64]deletionReport] // by server ID
 	Comparisons      comparisons
 	Trees            treeChecks
+	upgrades         upgradeQueue
 
 	// The entries of these caches expire.
 	zones          zoneCache
@@ -88,6 +90,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.deletions.Delete(ensemble)
 	c.polls.Delete(ensemble)
 	c.Trees.forget(ensemble)
+	c.upgrades.forget(ensemble)
 	c.Comparisons.Delete(ensemble)
 }
 

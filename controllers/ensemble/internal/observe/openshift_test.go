@@ -12,7 +12,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
@@ -60,7 +59,7 @@ func TestObserveOpenShift_PlatformIDsOnlyForNewEnsemble(t *testing.T) {
 			t.Errorf("%s: got the error %v, want %v", name, err, c.wantErr)
 		}
 		snap.VoterSet, snap.FormationRecord = nil, nil
-		if got := snap.NextDefaults(workload.Input{}).Has(workload.DefaultPlatformIDs); got != c.want {
+		if got := snap.VolumeNeeds().PlatformIDs; got != c.want {
 			t.Errorf("%s: platform IDs are %t", name, got)
 		}
 	}

@@ -27,6 +27,9 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 	observeClientTLS(snap)
 	quorum := &snap.QuorumTLS
 	quorum.Wanted, quorum.Settled = workload.WantedQuorumTLS(snap.Ensemble), snap.AllUpdatedAndServing()
+	if snap.Upgrade.Waits() { // a new default is part of the update
+		quorum.Wanted = workload.QuorumTLSOf(&snap.VoterSet.Spec.Template.Spec)
+	}
 	quorum.Enabled = quorum.Wanted != zkconfig.QuorumPlain
 	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {
 		if set != nil {

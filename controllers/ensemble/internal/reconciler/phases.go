@@ -21,7 +21,7 @@ func (r *Reconciler) Observer() *observe.Observer {
 		Client: r.Client, Clock: r.Clock, Members: r.Members, QueryBudget: r.QueryBudget, EndpointDelay: r.EndpointDelay,
 		Settings: observe.Settings{
 			AgentImage: s.AgentImage, ClusterDomain: s.ClusterDomain, DomainDetected: s.DomainDetected, Namespace: s.Namespace, Kubernetes: s.Kubernetes,
-			ServerRepository: s.ServerRepository,
+			ServerRepository: s.ServerRepository, Operator: s.Operator(),
 		},
 		Caches: &r.Observations, Counters: &r.Counters,
 	}

@@ -91,6 +91,9 @@ func ServerID(pod *corev1.Pod) int64 {
 // BadFlag is a JVM flag with which no server comes up.
 const BadFlag = "-XX:+NoSuchFlag"
 
+// BadAgent is an agent image with which no server comes up.
+const BadAgent = "agent:broken"
+
 // BadHeapMiB is a heap with which no server comes up.
 const BadHeapMiB = 65
 
@@ -114,7 +117,8 @@ func (s *Servers) Crashes(pod *corev1.Pod) bool {
 	if isNew && (s.refused || s.gone != "" && strings.HasSuffix(pod.Spec.Containers[0].Image, s.gone)) {
 		return true
 	}
-	return HasFlag(pod, BadFlag) || slices.Contains(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "ZK_SERVER_HEAP", Value: strconv.Itoa(BadHeapMiB)})
+	hasBadAgent := slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Image == BadAgent })
+	return hasBadAgent || HasFlag(pod, BadFlag) || slices.Contains(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "ZK_SERVER_HEAP", Value: strconv.Itoa(BadHeapMiB)})
 }
 
 func (s *Servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {

@@ -7,55 +7,34 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// RestartedAtAnnotation is what kubectl rollout restart sets on a Pod template.
-const RestartedAtAnnotation = "kubectl.kubernetes.io/restartedAt"
-
-// NextDefaults returns the defaults for the next Pod template. The StatefulSet records them. If it was
-// deleted, the Pods, the formation record or retained PVCs do. An ensemble without any of these is new.
-func (snap *Snapshot) NextDefaults(in workload.Input) workload.DefaultSet {
-	if snap.VoterSet != nil {
-		return workload.NextDefaults(in, snap.rolloutRestart())
-	}
-	var ofPods, ofPVCs workload.DefaultSet
-	hasPods := false
+// VolumeNeeds returns what the volumes of the ensemble need. The StatefulSet records that. If it was deleted,
+// the Pods, the formation record or retained PVCs do. An ensemble without any of these is new.
+func (snap *Snapshot) VolumeNeeds() workload.VolumeNeeds {
+	var pods, pvcs []metav1.Object
 	for i := range snap.Members {
 		if pod := snap.Members[i].LivePod; pod != nil {
-			ofPods, hasPods = ofPods|defaultsOf(pod), true
+			pods = append(pods, pod)
 		}
 	}
 	for _, c := range snap.PVCs {
-		ofPVCs |= defaultsOf(c)
+		pvcs = append(pvcs, c)
 	}
 	switch {
-	case hasPods:
-		return ofPods
+	case snap.VoterSet != nil:
+		return workload.VolumeNeedsOf(snap.Ensemble, snap.VoterSet)
+	case pods != nil:
+		return workload.VolumeNeedsOf(snap.Ensemble, pods...)
 	case snap.FormationRecord != nil:
-		return defaultsOf(snap.FormationRecord).Protected()
-	case len(snap.PVCs) > 0:
-		return ofPVCs.Protected()
+		return workload.VolumeNeedsOf(snap.Ensemble, snap.FormationRecord)
+	case pvcs != nil:
+		return workload.VolumeNeedsOf(snap.Ensemble, pvcs...)
 	default:
-		return workload.AllDefaults() | snap.PlatformDefaults
+		return workload.VolumeNeeds{PlatformIDs: snap.OnOpenShift}
 	}
 }
 
-// defaultsOf returns the defaults recorded in an object's annotations.
-func defaultsOf(o metav1.Object) workload.DefaultSet {
-	return workload.ParseDefaults(o.GetAnnotations()[workload.DefaultsAnnotation])
-}
-
-// rolloutRestart derives the progress of a kubectl rollout restart from the voters' Pods.
-func (snap *Snapshot) rolloutRestart() workload.RolloutRestart {
-	requested := snap.VoterSet.Spec.Template.Annotations[RestartedAtAnnotation]
-	running := func(m *Member) bool { return m.Group == plan.Voters && m.LivePod != nil }
-	done := func(m *Member) bool {
-		return running(m) && m.LivePod.Annotations[RestartedAtAnnotation] == requested
-	}
-	switch {
-	case requested != "" && snap.AnyMember(running) && !snap.AnyMember(done):
-		return workload.RestartRequested
-	case snap.AnyMember(func(m *Member) bool { return done(m) && defaultsOf(m.LivePod) != defaultsOf(snap.VoterSet) }):
-		return workload.RestartWithdrawn
-	default:
-		return workload.NoRestart
-	}
+// RunsCurrentAgent reports whether every member Pod has the agent and the defaults of this operator.
+func (snap *Snapshot) RunsCurrentAgent() bool {
+	return snap.VoterSet != nil && workload.IsCurrent(snap.VoterSet, snap.AgentImage) &&
+		!snap.AnyMember(func(m *Member) bool { return m.LivePod != nil && m.Revision != plan.Current })
 }

@@ -26,6 +26,7 @@ type Snapshot struct {
 	Clock        Clock
 	Ensemble     *v1alpha1.ZooKeeperEnsemble
 	Config       *workload.Config // the desired zoo.cfg
+	AgentImage   string           // of this operator
 	OwnershipErr error            // why the API server rejected this operator's annotation
 
 	VoterSet              *appsv1.StatefulSet                     // voter StatefulSet, or nil
@@ -51,7 +52,8 @@ type Snapshot struct {
 	QueriedAt             time.Time                               // when the members were queried
 	StepAge               time.Duration                           // since the spec or a Pod last changed
 
-	PlatformDefaults   workload.DefaultSet      // defaults for new ensembles on this platform only
+	OnOpenShift        bool                     // whether OpenShift assigns the IDs; set only for a new ensemble
+	Upgrade            workload.UpgradeState    // state in the rollout after an operator upgrade
 	Input              workload.Input           // input for building the objects
 	Desired            workload.Objects         // desired objects; empty if the spec is invalid or nothing changed
 	Managed            []ManagedObject          // desired and live objects, except the StatefulSets

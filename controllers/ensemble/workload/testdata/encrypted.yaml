@@ -4,7 +4,7 @@ data:
     networkaddress.cache.ttl=1
     networkaddress.cache.negative.ttl=0
   zoo.cfg: |
-    4lw.commands.whitelist=srvr,mntr,ruok,isro
+    4lw.commands.whitelist=srvr,mntr,ruok,isro,conf
     admin.enableServer=false
     autopurge.purgeInterval=6
     autopurge.snapRetainCount=3
@@ -15,6 +15,7 @@ data:
     fastleader.maxNotificationInterval=5000
     forceSync=yes
     initLimit=30
+    jute.maxbuffer.extrasize=16777216
     leader.maxTimeToWaitForEpoch=2000
     reconfigEnabled=true
     skipACL=no
@@ -29,7 +30,7 @@ metadata:
     app.kubernetes.io/managed-by: zookeeper-operator
     app.kubernetes.io/name: zookeeper
     zkensemble.dev/ensemble: zk
-  name: zk-config-bbe421feb4
+  name: zk-config-12fd254113
   namespace: default
   ownerReferences:
   - apiVersion: zkensemble.dev/v1alpha1
@@ -133,7 +134,8 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/template-hash: 3ffb46f45f
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
+    zkensemble.dev/template-hash: 2aada048a1
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -165,10 +167,15 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,tls
+        linkerd.io/inject: disabled
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         app.kubernetes.io/name: zookeeper
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
         zkensemble.dev/component: server
         zkensemble.dev/ensemble: zk
     spec:
@@ -191,6 +198,7 @@ spec:
         - --host-suffix=zk-servers.default.svc.cluster.local
         - --data-dir=/data
         - --log-dir=/data
+        - --election-snapshot=false
         - --quorum-tls=Speak
         env:
         - name: POD_NAME
@@ -210,6 +218,7 @@ spec:
               fieldPath: status.podIP
         - name: SERVER_JVMFLAGS
           value: -XX:+ExitOnOutOfMemoryError -Djava.security.properties=/etc/zookeeper/config/java.security
+            -XX:+UseG1GC
         - name: ZK_SERVER_HEAP
           value: "614"
         - name: ZOO_LOG_DIR
@@ -328,9 +337,17 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            zkensemble.dev/component: server
+            zkensemble.dev/ensemble: zk
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-bbe421feb4
+          name: zk-config-12fd254113
         name: config
       - configMap:
           name: zk-members
@@ -378,6 +395,8 @@ spec:
     type: RollingUpdate
   volumeClaimTemplates:
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server

@@ -4,7 +4,7 @@ data:
     networkaddress.cache.ttl=1
     networkaddress.cache.negative.ttl=0
   zoo.cfg: |
-    4lw.commands.whitelist=srvr,mntr,ruok,isro
+    4lw.commands.whitelist=srvr,mntr,ruok,isro,conf
     admin.enableServer=false
     autopurge.purgeInterval=6
     autopurge.snapRetainCount=3
@@ -15,6 +15,7 @@ data:
     fastleader.maxNotificationInterval=5000
     forceSync=yes
     initLimit=30
+    jute.maxbuffer.extrasize=16777216
     leader.maxTimeToWaitForEpoch=2000
     maxClientCnxns=200
     reconfigEnabled=true
@@ -31,7 +32,7 @@ metadata:
     app.kubernetes.io/managed-by: zookeeper-operator
     app.kubernetes.io/name: zookeeper
     zkensemble.dev/ensemble: zk
-  name: zk-config-4dc0b03fc0
+  name: zk-config-53ce7fed94
   namespace: default
   ownerReferences:
   - apiVersion: zkensemble.dev/v1alpha1
@@ -144,7 +145,8 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/template-hash: 027337f500
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
+    zkensemble.dev/template-hash: 22018d78b2
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -176,11 +178,16 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,heap-dumps
         example.com/scrape: "true"
+        linkerd.io/inject: disabled
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         app.kubernetes.io/name: zookeeper
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
         team: storage
         zkensemble.dev/component: server
         zkensemble.dev/ensemble: zk
@@ -223,6 +230,7 @@ spec:
         - --host-suffix=zk-servers.default.svc.cluster.local
         - --data-dir=/data
         - --log-dir=/datalog
+        - --election-snapshot=false
         env:
         - name: POD_NAME
           valueFrom:
@@ -403,6 +411,7 @@ spec:
             zkensemble.dev/component: server
             zkensemble.dev/ensemble: zk
         maxSkew: 1
+        minDomains: 3
         topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: DoNotSchedule
       - labelSelector:
@@ -414,7 +423,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-4dc0b03fc0
+          name: zk-config-53ce7fed94
         name: config
       - configMap:
           name: zk-members
@@ -465,6 +474,8 @@ spec:
     type: RollingUpdate
   volumeClaimTemplates:
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server
@@ -478,6 +489,8 @@ spec:
           storage: 50Gi
       storageClassName: fast
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server
@@ -521,7 +534,8 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/template-hash: 86b5a1d2f2
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
+    zkensemble.dev/template-hash: 1f0e6d61ca
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -553,11 +567,16 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,heap-dumps
         example.com/scrape: "true"
+        linkerd.io/inject: disabled
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         app.kubernetes.io/name: zookeeper
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
         team: storage
         zkensemble.dev/component: observer
         zkensemble.dev/ensemble: zk
@@ -600,6 +619,7 @@ spec:
         - --host-suffix=zk-servers.default.svc.cluster.local
         - --data-dir=/data
         - --log-dir=/datalog
+        - --election-snapshot=false
         env:
         - name: POD_NAME
           valueFrom:
@@ -791,7 +811,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-4dc0b03fc0
+          name: zk-config-53ce7fed94
         name: config
       - configMap:
           name: zk-members
@@ -842,6 +862,8 @@ spec:
     type: RollingUpdate
   volumeClaimTemplates:
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: observer
@@ -855,6 +877,8 @@ spec:
           storage: 50Gi
       storageClassName: fast
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: observer

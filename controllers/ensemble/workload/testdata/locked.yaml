@@ -4,7 +4,7 @@ data:
     networkaddress.cache.ttl=1
     networkaddress.cache.negative.ttl=0
   zoo.cfg: |
-    4lw.commands.whitelist=srvr,mntr,ruok,isro
+    4lw.commands.whitelist=srvr,mntr,ruok,isro,conf
     admin.enableServer=false
     autopurge.purgeInterval=6
     autopurge.snapRetainCount=3
@@ -16,6 +16,7 @@ data:
     fastleader.maxNotificationInterval=5000
     forceSync=yes
     initLimit=30
+    jute.maxbuffer.extrasize=16777216
     leader.maxTimeToWaitForEpoch=2000
     reconfigEnabled=true
     secureClientPort=2281
@@ -38,7 +39,7 @@ metadata:
     app.kubernetes.io/managed-by: zookeeper-operator
     app.kubernetes.io/name: zookeeper
     zkensemble.dev/ensemble: zk
-  name: zk-config-b469640cda
+  name: zk-config-4b253cf0d8
   namespace: default
   ownerReferences:
   - apiVersion: zkensemble.dev/v1alpha1
@@ -146,7 +147,8 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/template-hash: 5845afefdc
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
+    zkensemble.dev/template-hash: f45ccdd4d8
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -178,10 +180,15 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,tls
+        linkerd.io/inject: disabled
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         app.kubernetes.io/name: zookeeper
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
         zkensemble.dev/component: server
         zkensemble.dev/ensemble: zk
     spec:
@@ -204,6 +211,7 @@ spec:
         - --host-suffix=zk-servers.default.svc.cluster.local
         - --data-dir=/data
         - --log-dir=/data
+        - --election-snapshot=false
         - --client-tls=true
         - --client-cas=false
         - --tunnel=:8077
@@ -228,7 +236,7 @@ spec:
               fieldPath: status.podIP
         - name: SERVER_JVMFLAGS
           value: -XX:+ExitOnOutOfMemoryError -Djava.security.properties=/etc/zookeeper/config/java.security
-            -XX:MaxDirectMemorySize=205m -Djava.security.auth.login.config=/run/zookeeper-tls/jaas.conf
+            -XX:+UseG1GC -XX:MaxDirectMemorySize=205m -Djava.security.auth.login.config=/run/zookeeper-tls/jaas.conf
         - name: ZK_SERVER_HEAP
           value: "614"
         - name: ZOO_LOG_DIR
@@ -353,9 +361,17 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            zkensemble.dev/component: server
+            zkensemble.dev/ensemble: zk
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-b469640cda
+          name: zk-config-4b253cf0d8
         name: config
       - configMap:
           name: zk-members
@@ -411,6 +427,8 @@ spec:
     type: RollingUpdate
   volumeClaimTemplates:
   - metadata:
+      annotations:
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server

@@ -23,27 +23,9 @@ const (
 	heldConfigAnnotation  = "zkensemble.dev/held-config"
 	heldAccessAnnotation  = "zkensemble.dev/held-access"
 	heldVersionAnnotation = "zkensemble.dev/held-version"
+	// heldDefaultsAnnotation lets 0.3.0 return to exactly the held template after a rollback.
+	heldDefaultsAnnotation = "zkensemble.dev/held-defaults"
 )
-
-// agentImage is the image of a group's agent: the one that its live StatefulSet was given
-// with the template of a hash, be it its newest or the last one that all members ran, and
-// otherwise own: the operator's for voters, the voters' for observers. So the operator's own
-// image never is a reason to restart a member, and a spec that is put back gives the very
-// template of before. live may be nil.
-//
-// It trusts the annotations and not the template, so that an edited template is
-// drift like any other.
-func agentImage(live *appsv1.StatefulSet, hash, own string) string {
-	if live == nil {
-		return own
-	}
-	for _, pair := range [][2]string{{templateHashAnnotation, agentImageAnnotation}, {heldHashAnnotation, heldImageAnnotation}} {
-		if given := live.Annotations[pair[1]]; given != "" && live.Annotations[pair[0]] == hash {
-			return given
-		}
-	}
-	return own
-}
 
 // heldAnnotations tell of the newest template of a StatefulSet, for the time when it has a newer one.
 func heldAnnotations(live *appsv1.StatefulSet) map[string]string {
@@ -91,15 +73,16 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	return kept
 }
 
-// hashedTemplate is a Pod template without the agent's image, and a hash that tells it
-// from the next one, whichever image the agent comes from.
+// IsChanging reports whether a StatefulSet has a newer template than the last one that all members ran.
+func IsChanging(live *appsv1.StatefulSet) bool { return live.Annotations[heldHashAnnotation] != "" }
+
+// hashedTemplate is a Pod template with its hash.
 type hashedTemplate struct {
 	template *corev1ac.PodTemplateSpecApplyConfiguration
 	hash     string
 }
 
 func templateOf(in Input, g group, config string) (hashedTemplate, error) {
-	in.AgentImage = ""
 	template, err := podTemplate(in, g, config)
 	if err != nil {
 		return hashedTemplate{}, err
@@ -110,14 +93,4 @@ func templateOf(in Input, g group, config string) (hashedTemplate, error) {
 	}
 	sum := sha256.Sum256(text)
 	return hashedTemplate{template, shortHash(sum[:])}, nil
-}
-
-// withAgent is the template with the agent of an image.
-func (t hashedTemplate) withAgent(image string) *corev1ac.PodTemplateSpecApplyConfiguration {
-	for i := range t.template.Spec.InitContainers {
-		if c := &t.template.Spec.InitContainers[i]; *c.Name == AgentContainer {
-			c.WithImage(image)
-		}
-	}
-	return t.template
 }

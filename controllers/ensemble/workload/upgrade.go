@@ -1,0 +1,76 @@
+package workload
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/mesh"
+)
+
+// UpgradeAnnotation is on the voters' StatefulSet while the ensemble takes part in the rollout that follows an
+// operator upgrade. Its value is an [UpgradeState].
+const UpgradeAnnotation = "zkensemble.dev/upgrade"
+
+// UpgradeState is the state of an ensemble in that rollout. It is empty outside it.
+type UpgradeState string
+
+const (
+	// UpgradeStarted is the state of an ensemble that is being updated.
+	UpgradeStarted UpgradeState = "started"
+	upgradeWaiting              = "waiting-"
+)
+
+// UpgradeWaiting returns the state of an ensemble that keeps its Pod template until its turn. The state has a hash of
+// the spec without the numbers of members, so that any other change is noticed, also after a restart of the operator.
+func UpgradeWaiting(e *v1alpha1.ZooKeeperEnsemble) (UpgradeState, error) {
+	spec := e.Spec
+	spec.Replicas, spec.Observers.Replicas = 0, 0
+	text, err := json.Marshal(&spec)
+	if err != nil {
+		return "", fmt.Errorf("encode the spec: %w", err)
+	}
+	sum := sha256.Sum256(text)
+	return UpgradeState(upgradeWaiting + shortHash(sum[:])), nil
+}
+
+// Waits reports whether the state is a result of [UpgradeWaiting].
+func (s UpgradeState) Waits() bool { return strings.HasPrefix(string(s), upgradeWaiting) }
+
+// Annotations returns [UpgradeAnnotation] with its value, or nil for the empty state.
+func (s UpgradeState) Annotations() map[string]string {
+	if s == "" {
+		return nil
+	}
+	return map[string]string{UpgradeAnnotation: string(s)}
+}
+
+// UpgradeStateOf returns the state that a StatefulSet records.
+func UpgradeStateOf(live *appsv1.StatefulSet) UpgradeState {
+	return UpgradeState(live.Annotations[UpgradeAnnotation])
+}
+
+// IsCurrent reports whether the newest template of a StatefulSet has the given agent and the defaults of this release.
+func IsCurrent(live *appsv1.StatefulSet, agentImage string) bool {
+	return live.Annotations[agentImageAnnotation] == agentImage && hasDefault(live, nameCurrent)
+}
+
+// CheckUpgrade returns an error if a running member cannot get the current agent and defaults by a rolling update.
+func CheckUpgrade(e *v1alpha1.ZooKeeperEnsemble, pod *corev1.Pod) error {
+	switch {
+	case !hasDefault(pod, nameSafeSync):
+		return fmt.Errorf("%s runs an agent from before 0.3.0, which this operator cannot update safely; "+
+			"install operator 0.3.0, run kubectl zk restart %s, wait for Ready, and upgrade again", pod.Name, e.Name)
+	case !hasDefault(pod, nameMeshOptOut) && mesh.HasProxy(pod) && mesh.OptsOutByDefault(&e.Spec.Pod):
+		return field.Required(field.NewPath("spec", "pod", "serviceMesh"),
+			"the members are in a service mesh, and the default would remove them from it; set Sidecar or Ambient to stay, or Disabled to leave")
+	default:
+		return nil
+	}
+}
