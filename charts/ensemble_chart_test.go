@@ -78,7 +78,7 @@ func TestEnsembleChartPassesTheSpecOfEveryExample(t *testing.T) {
 				continue
 			}
 			examples++
-			want := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Replicas: 3}}
+			want := &v1alpha1.ZooKeeperEnsemble{}
 			if err := yaml.Unmarshal([]byte(document), want); err != nil {
 				t.Fatal(err)
 			}
@@ -135,7 +135,7 @@ func TestEnsembleChartAppliesGlobalsAndConvertsProperties(t *testing.T) {
 	t.Parallel()
 	parent := parentChart(t)
 	for values, want := range map[string]string{
-		"--set global.imageRegistry=mirror.example/,global.ofAnotherChart=x":                           "image: mirror.example/library/zookeeper:3.9.5",
+		"--set global.imageRegistry=mirror.example/,global.ofAnotherChart=x":                           "image: mirror.example/library/zookeeper:3.9.7",
 		"--set global.imagePullSecrets={a,b},zookeeper.spec.pod.imagePullSecrets[0].name=b":            "pod: {imagePullSecrets: [{name: b}, {name: a}]}",
 		"--set global.defaultStorageClass=a,zookeeper.spec.storage.log.size=1Gi":                       "storage: {data: {storageClassName: a}, log: {storageClassName: a, size: 1Gi}}",
 		"--set global.defaultStorageClass=a,global.storageClass=-":                                     `storage: {data: {storageClassName: ""}}`,
@@ -145,7 +145,7 @@ func TestEnsembleChartAppliesGlobalsAndConvertsProperties(t *testing.T) {
 		"--set zookeeper.replicaCount=null":                                                            "",
 	} {
 		var spec v1alpha1.ZooKeeperEnsembleSpec
-		if err := yaml.UnmarshalStrict([]byte("version: 3.9.5\nreplicas: 3\n"+want), &spec); err != nil {
+		if err := yaml.UnmarshalStrict([]byte("version: 3.9.7\n"+want), &spec); err != nil {
 			t.Fatal(err)
 		}
 		got := find[v1alpha1.ZooKeeperEnsemble](t, objectsOf(t, "app", parent, values), v1alpha1.Kind, "app-zookeeper")
@@ -167,6 +167,8 @@ func TestEnsembleChartRejectsWrongValues(t *testing.T) {
 		"--set zookeeper.spec.config.autopurge.purgeInterval=1":              "escape its dots",
 		"--set zookeeper.fullnameOverride=" + strings.Repeat("a", 41):        "41 characters.*fullnameOverride",
 		"--set zookeeper.fullnameOverride=1st":                               "not a valid Service name",
+		"--set zookeeper.spec.image=mirror.example:3000/zookeeper":           "names no ZooKeeper version.*Set spec.version",
+		"--set zookeeper.spec.image=mirror.example/3.9.5/zookeeper:latest":   "names no ZooKeeper version",
 		"--api-versions apps/v1/StatefulSet":                                 "no CRD.*checkCRD",
 	} {
 		if text, err := templateOf(t, "app", parent, arguments); err == nil || !regexp.MustCompile(want).MatchString(text) {

@@ -26,10 +26,9 @@ commonAnnotations: {}
 # -- Fail if the cluster lacks a CRD that the release needs. Set to false if a GitOps tool installs the operator in the same sync.
 checkCRD: true
 
-# -- The [spec of the ZooKeeperEnsemble](../../docs/reference/api.md#zookeeperensemblespec), with all its fields. Set [`version`](#zookeeper-version).
+# -- The [spec of the ZooKeeperEnsemble](../../docs/reference/api.md#zookeeperensemblespec), with all its fields. See [the default of `version`](#zookeeper-version).
 spec:
   version: ""
-  replicas: 3
 
 # -- [Chroots](../../docs/operations/znodes.md) by name. Each value is the spec of a ZooKeeperZnode without `ensemble`, and `path` defaults to `/NAME`.
 znodes: {}

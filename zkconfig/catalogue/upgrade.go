@@ -131,6 +131,11 @@ func KnownBugs(v zkconfig.Version) []Bug {
 	})
 }
 
+// IsVulnerable reports whether a version has a published vulnerability.
+func IsVulnerable(v zkconfig.Version) bool {
+	return slices.ContainsFunc(KnownBugs(v), func(b Bug) bool { return strings.HasPrefix(b.ID, "CVE-") })
+}
+
 // rolling is the last step of every version change.
 const rolling = "Replace one server at a time, followers first and the leader last; wait until it follows in sync before the next."
 

@@ -27,26 +27,67 @@
 {{- toYaml (merge $own (.Values.commonLabels | default dict) (.Values.global.commonLabels | default dict)) -}}
 {{- end -}}
 
+{{- /* The ensemble in the cluster, as JSON. It is empty before the installation, and under helm template and Argo CD. */ -}}
+{{- define "zkensemble.live" -}}
+{{- $live := dict -}}
+{{- if .Capabilities.APIVersions.Has "zkensemble.dev/v1alpha1/ZooKeeperEnsemble" -}}
+{{- $live = lookup "zkensemble.dev/v1alpha1" "ZooKeeperEnsemble" .Release.Namespace (include "zkensemble.fullname" .) -}}
+{{- end -}}
+{{- toJson $live -}}
+{{- end -}}
+
 {{- /*
-The version of the values, or else of the existing ensemble. Only an ensemble that is known to be new gets appVersion.
-Without a cluster, lookup returns nothing, not even an empty list. The ensemble may then exist with 3.9.5, the first
-default of this chart, and a custom image may contain that version. So that fallback must never change.
+Prints something if a field of the live spec was set outside the release, such as by kubectl scale. The release's
+field manager has different names in Helm and Flux, and is the one that owns the chart's label.
+*/ -}}
+{{- define "zkensemble.setOutside" -}}
+{{- range dig "metadata" "managedFields" list .live -}}
+{{- if and (hasKey (dig "fieldsV1" "f:spec" dict .) (print "f:" $.field)) (not (hasKey (dig "fieldsV1" "f:metadata" "f:labels" dict .) "f:helm.sh/chart")) -}}
+true
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+The version of the values, or of their image's tag, or else appVersion. An existing ensemble only moves to a later
+patch release, and only if the chart chose its version and its image.
 */ -}}
 {{- define "zkensemble.version" -}}
-{{- $version := .Values.spec.version -}}
-{{- if and (not $version) (.Capabilities.APIVersions.Has "zkensemble.dev/v1alpha1/ZooKeeperEnsemble") -}}
-{{- with lookup "zkensemble.dev/v1alpha1" "ZooKeeperEnsemble" .Release.Namespace "" -}}
-{{- if not $.Values.spec.image -}}
-{{- $version = $.Chart.AppVersion -}}
+{{- $image := .Values.spec.image | default "" -}}
+{{- $tag := regexFind ":[^:/]+$" (splitList "@" $image | first) -}}
+{{- $version := .Values.spec.version | default (regexFind "^:v?3[.][0-9]+[.][0-9]+" $tag | trimAll ":v") -}}
+{{- if not $version -}}
+{{- $live := include "zkensemble.live" . | fromJson -}}
+{{- $version = dig "spec" "version" "" $live -}}
+{{- if and $image (not $version) -}}
+{{- fail (printf "the tag of spec.image %q names no ZooKeeper version. Set spec.version to the version that the image contains, such as %s." $image .Chart.AppVersion) -}}
+{{- else if not $version -}}
+{{- $version = .Chart.AppVersion -}}
+{{- else if and (not $image) (semverCompare (print "~" $version) .Chart.AppVersion) (not (include "zkensemble.setOutside" (dict "live" $live "field" "version"))) -}}
+{{- $version = .Chart.AppVersion -}}
 {{- end -}}
-{{- range .items -}}
-{{- if eq .metadata.name (include "zkensemble.fullname" $) -}}
-{{- $version = .spec.version -}}
 {{- end -}}
+{{- $version -}}
 {{- end -}}
+
+{{- /* The value spec.replicas, as the annotation zkensemble.dev/chart-replicas records it for the next upgrade. */ -}}
+{{- define "zkensemble.replicasValue" -}}
+{{- .Values.spec.replicas | default "unset" -}}
 {{- end -}}
+
+{{- /*
+The number of voters to render, or nothing. After kubectl scale, that is the live number until the value changes:
+another number would conflict in a server-side apply, and a client-side one resets a field that is no longer rendered.
+A release without the annotation had the default 3, which --reuse-values carries over.
+*/ -}}
+{{- define "zkensemble.replicas" -}}
+{{- $live := include "zkensemble.live" . | fromJson -}}
+{{- $unchanged := eq (include "zkensemble.replicasValue" .) (dig "metadata" "annotations" "zkensemble.dev/chart-replicas" "3" $live) -}}
+{{- if and (or $unchanged (not .Values.spec.replicas)) (include "zkensemble.setOutside" (dict "live" $live "field" "replicas")) -}}
+{{- $live.spec.replicas -}}
+{{- else -}}
+{{- .Values.spec.replicas | default "" -}}
 {{- end -}}
-{{- $version | default "3.9.5" -}}
 {{- end -}}
 
 {{- define "zkensemble.image" -}}
@@ -61,6 +102,9 @@ default of this chart, and a custom image may contain that version. So that fall
 {{- /* The spec of the values, with the global values applied. */ -}}
 {{- define "zkensemble.spec" -}}
 {{- $spec := set (deepCopy .Values.spec) "version" (include "zkensemble.version" .) -}}
+{{- with include "zkensemble.replicas" . -}}
+{{- $_ := set $spec "replicas" (int .) -}}
+{{- end -}}
 {{- $global := .Values.global -}}
 {{- if $global.imageRegistry -}}
 {{- $_ := set $spec "image" (include "zkensemble.image" .) -}}

@@ -10,13 +10,8 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "zkensemble.labels" . | nindent 4 }}
-  {{- with .Values.commonAnnotations }}
   annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- merge (dict "zkensemble.dev/chart-replicas" (include "zkensemble.replicasValue" .)) (.Values.commonAnnotations | default dict) | toYaml | nindent 4 }}
 spec:
-  {{- if not .Values.spec.version }}
-  # The value spec.version is not set. This chart recommends {{ .Chart.AppVersion }}.
-  {{- end }}
   {{- include "zkensemble.spec" . | nindent 2 }}
 {{- end }}

@@ -5,3 +5,8 @@
 # - gate: crd, values or names
 #   reason: ...
 #   differences: the lines that the gate prints; a final * matches the rest of a line
+
+- gate: values
+  reason: The value still works, and the CRD supplies the same default. With the chart's default, helm upgrade failed after kubectl scale.
+  differences:
+    - 'zookeeper.spec.replicas: removed'
