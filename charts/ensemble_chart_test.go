@@ -43,12 +43,17 @@ func templateOf(t *testing.T, release, folder, arguments string) (string, error)
 	return string(text), err
 }
 
-func objectsOf(t *testing.T, release, folder, arguments string) (objects []*unstructured.Unstructured) {
+func objectsOf(t *testing.T, release, folder, arguments string) []*unstructured.Unstructured {
 	t.Helper()
 	text, err := templateOf(t, release, folder, arguments)
 	if err != nil {
 		t.Fatalf("%v: %s", err, text)
 	}
+	return parseObjects(t, text)
+}
+
+func parseObjects(t *testing.T, text string) (objects []*unstructured.Unstructured) {
+	t.Helper()
 	for document := range strings.SplitSeq("\n"+text, "\n---\n") {
 		object := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil {

@@ -34,9 +34,13 @@ func TestPravegaObjectsAreOptIn(t *testing.T) {
 
 func TestPravegaCRDKeepsEveryFieldAndSurvivesUninstall(t *testing.T) {
 	t.Parallel()
-	objects := render(t, "pravega.installCRD=true,crds.keep=false,crds.annotations.note=x")
+	objects := render(t, "pravega.installCRD=true,crds.keep=false,crds.annotations.note=x,"+`crds.annotations.argocd\.argoproj\.io/sync-options=Replace=true`)
 	crd := find[apiextensionsv1.CustomResourceDefinition](t, objects, "CustomResourceDefinition", pravegaCRD)
-	if diff := cmp.Diff(map[string]string{"helm.sh/resource-policy": "keep", "note": "x"}, crd.Annotations); diff != "" {
+	annotations := map[string]string{
+		"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled",
+		"argocd.argoproj.io/sync-options": "Replace=true,Prune=false,Delete=false", "note": "x",
+	}
+	if diff := cmp.Diff(annotations, crd.Annotations); diff != "" {
 		t.Errorf("annotations (-want +got):\n%s", diff)
 	}
 	open := apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}

@@ -305,7 +305,11 @@ func TestDefinitionsAreUnchanged(t *testing.T) {
 				t.Errorf("%s gives the resource policy %q, want %q", c.value, policy, c.policy)
 			}
 			annotations := got.GetAnnotations()
-			delete(annotations, "helm.sh/resource-policy")
+			if c.policy != "" {
+				for _, key := range []string{"helm.sh/resource-policy", "kustomize.toolkit.fluxcd.io/prune", "argocd.argoproj.io/sync-options"} {
+					delete(annotations, key)
+				}
+			}
 			got.SetAnnotations(annotations)
 			if diff := cmp.Diff(text(t, want), text(t, got)); diff != "" {
 				t.Errorf("the definition (-generated +rendered):\n%s", diff)

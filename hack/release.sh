@@ -80,18 +80,10 @@ ensemble-chart $REGISTRY/charts/zookeeper:$version@$ensemble_chart_digest
 END
 
 log "rendering the manifests"
-render() { helm template zookeeper-operator "$chart" --no-hooks --set "image.digest=$image_digest" "$@"; }
-{
-  printf 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: zookeeper-operator-system\n'
-  render --namespace zookeeper-operator-system
-} >"$out/install.yaml"
-render --namespace my-namespace --set 'watchNamespaces={my-namespace},rbac.nodes=false,crds.enabled=false' \
-  >"$out/install-namespaced.yaml"
-cat charts/zookeeper-operator/files/crds/*.yaml >"$out/crds.yaml"
+hack/release/manifests.sh "$chart" "$image_digest" "$out"
 for crd in charts/zookeeper-operator/files/crds/*.yaml; do
   "$pack" schema "$crd" "$out"
 done
-cp hack/release/kustomization.yaml "$out"
 
 log "collecting the licences"
 "$work/tree/hack/lib/licences.sh" texts >"$out/licences.txt"

@@ -66,7 +66,7 @@ takeOver: false
 crds: # @schema additionalProperties: false
   # -- Install the CRDs.
   enabled: true
-  # -- Keep the CRDs, and therefore all ensembles, when the release is uninstalled.
+  # -- Keep the CRDs, and therefore all ensembles, when the release is uninstalled, or Flux or Argo CD prunes it.
   keep: true
   # -- Annotations of the CRDs, such as Argo CD sync options.
   annotations: {} # @schema additionalProperties: {type: string}

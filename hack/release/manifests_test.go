@@ -13,7 +13,7 @@ import (
 func TestManifestInstallsForTheCluster(t *testing.T) {
 	t.Parallel()
 	server := startAPIServer(t)
-	run(t, "kubectl", server, "apply", "--server-side", "-f", dist+"install.yaml")
+	run(t, "kubectl", server, "apply", "--server-side", "-f", dist+"crds.yaml", "-f", dist+"install.yaml")
 	wantOperator(t, server, "zookeeper-operator-system")
 	if !hasRights(t, server, "zookeeper-operator-system", "default") {
 		t.Error("the operator has no rights in another namespace")

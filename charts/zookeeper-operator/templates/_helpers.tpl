@@ -120,3 +120,10 @@ are missing or terminating, because the API server would reject their Roles. It 
 {{- end -}}
 {{- toJson $namespaces -}}
 {{- end -}}
+
+{{- /* The annotations of a CRD that neither Helm nor Flux nor Argo CD may delete. The user's sync options are kept. */ -}}
+{{- define "zookeeper-operator.keepAnnotations" -}}
+{{- $own := .Values.crds.annotations | default dict -}}
+{{- $options := concat (get $own "argocd.argoproj.io/sync-options" | nospace | splitList ",") (list "Prune=false" "Delete=false") | compact | uniq | join "," -}}
+{{- merge (dict "helm.sh/resource-policy" "keep" "kustomize.toolkit.fluxcd.io/prune" "disabled" "argocd.argoproj.io/sync-options" $options) $own | toYaml -}}
+{{- end -}}

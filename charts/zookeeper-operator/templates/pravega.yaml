@@ -87,7 +87,7 @@ kind: CustomResourceDefinition
 metadata:
   name: zookeeperclusters.zookeeper.pravega.io
   annotations:
-    {{- merge (dict "helm.sh/resource-policy" "keep") (.Values.crds.annotations | default dict) | toYaml | nindent 4 }}
+    {{- include "zookeeper-operator.keepAnnotations" . | nindent 4 }}
 spec:
   group: zookeeper.pravega.io
   scope: Namespaced
