@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # From nothing to a running ensemble: the cluster, the operator, the example of
 # the documents, and one value written through one member and read from another.
+# It also builds the plugin, and prints a PATH that has it.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib/lib.sh"
 # shellcheck source=hack/lib/engine.sh
@@ -30,6 +31,11 @@ show_progress
 "$HACK/cluster.sh" up "${ZOOKEEPER_VERSIONS[-1]}"
 "$LIB/operator.sh"
 use_engine
+log "building kubectl zk"
+plugin=$CACHE/plugin
+mkdir -p "$plugin"
+go build -C "$ROOT" -ldflags '-s -w' -o "$plugin/kubectl-zk" ./cmd/kubectl-zk
+cp "$HACK/release/kubectl_complete-zk" "$plugin"
 log "creating the ensemble of docs/examples/quickstart.yaml"
 kubectl apply --filename "$ROOT/docs/examples/quickstart.yaml" >&2
 await_ready
@@ -53,6 +59,7 @@ kubectl get zookeeperensembles,pods
 printf '\n%s\n' "$(status '.status.conditions[?(@.type=="Ready")].message')"
 printf 'member 0 wrote and member 1 read: %s\n\n' "$read_back"
 helm=$("$LIB/tool.sh" helm)
-printf 'To look around, with kubectl and helm:\n\n  export KUBECONFIG=%q\n' "$KUBECONFIG"
+printf 'To look around, with kubectl, kubectl zk and helm:\n\n  export KUBECONFIG=%q\n' "$KUBECONFIG"
 # shellcheck disable=SC2016 # for the reader's shell
-printf '  export PATH=%q:%q:$PATH\n' "${KUBECTL%/*}" "${helm%/*}"
+printf '  export PATH=%q:%q:%q:$PATH\n' "$plugin" "${KUBECTL%/*}" "${helm%/*}"
+echo '  kubectl zk status zk'

@@ -2,6 +2,8 @@ package hack_test
 
 import (
 	"os"
+	"os/exec"
+	"regexp"
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
@@ -17,7 +19,9 @@ func TestUpAndDownOnAMac(t *testing.T) {
 		t.Run(engine, func(t *testing.T) {
 			t.Parallel()
 			m := newMac(t, engine)
-			expectText(t, m.run(true, "up.sh", "MEMORY=2147483648"), "member 1 read: written at", engine+" has only 2048 MiB", "!not found")
+			said := m.run(true, "up.sh", "MEMORY=2147483648")
+			expectText(t, said, "member 1 read: written at", engine+" has only 2048 MiB", "!not found")
+			expectPrintedPathHas(t, said, "kubectl", "kubectl-zk", "kubectl_complete-zk")
 			expectText(t, m.calls(),
 				"k8s.io/kubernetes/cmd/kubectl", "!cat /usr/bin/kubectl", // that of a node is for Linux
 				"GOOS=linux GOARCH=arm64 go build", // for the nodes, although Go is for amd64
@@ -28,6 +32,17 @@ func TestUpAndDownOnAMac(t *testing.T) {
 				t.Errorf("the cluster's folder remains: %v", err)
 			}
 		})
+	}
+}
+
+// expectPrintedPathHas runs the export command in the output of make up, as its reader would.
+func expectPrintedPathHas(t *testing.T, said string, programs ...string) {
+	t.Helper()
+	export := regexp.MustCompile(`export PATH=.*`).FindString(said)
+	for _, program := range programs {
+		if err := exec.CommandContext(t.Context(), "bash", "-c", "PATH=/nowhere; "+export+"; type -P "+program).Run(); err != nil {
+			t.Errorf("%q does not provide %s: %v", export, program, err)
+		}
 	}
 }
 
