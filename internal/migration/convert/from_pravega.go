@@ -17,7 +17,7 @@ import (
 // spec.version is [NewestVersion] unless the image's tag has a version of ZooKeeper. The caller applies [PravegaHeapMiB].
 func Pravega(resource []byte) (*v1alpha1.ZooKeeperEnsemble, []Note, error) {
 	t := newTranslation("zk", NewestVersion)
-	t.literal = true
+	t.literal, t.tagIsRequest = true, true
 	v, err := t.parseValues(resource)
 	if err != nil {
 		return nil, nil, fmt.Errorf("parse the ZookeeperCluster: %w", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
 // spec is short for the many functions that change one field of it.
@@ -38,6 +39,8 @@ type translation struct {
 	selected []string
 	// fixedVersion is true if the user chose the version.
 	fixedVersion bool
+	// tagIsRequest is true if the image's tag asks for the ensemble's version, instead of describing an earlier installation.
+	tagIsRequest bool
 	// properties are those of the source's zoo.cfg that are not translated yet.
 	properties map[string]setting
 	// implied are further properties of that file, which are not carried over but override JVM flags.
@@ -160,7 +163,12 @@ func isOlder(version, other string) bool {
 	return errA == nil && errB == nil && a.Before(b)
 }
 
-// setVersion takes the version from an image tag.
+func isVulnerable(version string) bool {
+	parsed, err := zkconfig.ParseVersion(version)
+	return err == nil && catalogue.IsVulnerable(parsed)
+}
+
+// setVersion takes the version from an image tag, unless that would select a vulnerable one by default.
 func (t *translation) setVersion(key, tag string) {
 	switch version, current := versionInTag.FindString(tag), t.ensemble.Spec.Version; {
 	case tag == "" || version == current:
@@ -168,6 +176,8 @@ func (t *translation) setVersion(key, tag string) {
 		t.omit(key, "--version sets spec.version to "+current+", which is a downgrade from "+version+".")
 	case t.fixedVersion:
 		t.omit(key, "--version sets spec.version to "+current+".")
+	case manifest.SupportedVersion.MatchString(version) && isVulnerable(version) && !t.tagIsRequest:
+		t.note(key, fmt.Sprintf("spec.version is %s, because %s has published vulnerabilities. To keep it, add --version=%[2]s.", current, version))
 	case manifest.SupportedVersion.MatchString(version):
 		t.set(key, func(s *spec) { s.Version = version })
 	case isOlder(current, version):

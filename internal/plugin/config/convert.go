@@ -45,7 +45,7 @@ func NewConvertCommand(s cli.Streams) *cobra.Command {
 	flags.StringArrayVarP(&o.files, "filename", "f", nil, "file to convert, or - for standard input")
 	flags.StringVar(&o.dynamic, "dynamic", "", "dynamic configuration file (dynamicConfigFile)")
 	flags.StringVar(&o.JVMFlags, "jvm-flags", "", "the servers' JVM flags, which a zoo.cfg does not contain")
-	flags.StringVar(&o.Version, "version", "", "ZooKeeper version of the new ensemble (default: the version in the file, or "+convert.NewestVersion+")")
+	flags.StringVar(&o.Version, "version", "", "ZooKeeper version of the new ensemble (default: the version in the file if it has no published vulnerability, or "+convert.NewestVersion+")")
 	flags.StringVar(&o.Name, "name", "zk", "name of the new ensemble")
 	flags.StringArrayVar(&o.Select, "select", nil, "object, release or subchart to convert if the file has several; can be repeated")
 	cli.RequireFlag(command, "filename")

@@ -79,12 +79,18 @@ var ConvertCases = map[string]struct {
 	"a newer patch release": {
 		Text: "image: {tag: 3.9.10}\nauth: {client: {enabled: true}}\n", Fields: map[string]string{"version": `"3.9.10"`},
 	},
+	"a vulnerable version in the file": {
+		Text: "replicaCount: 3\nimage: {tag: 3.9.3-debian-12-r21}\n", Fields: map[string]string{"version": `"3.9.7"`}, Warnings: []string{"add --version=3.9.3"},
+	},
+	"a vulnerable version on request": {
+		Text: "replicaCount: 3\nimage: {tag: 3.9.3}\n", Flags: []string{"--version", "3.9.3"}, Fields: map[string]string{"version": `"3.9.3"`},
+	},
 	"a requested downgrade": {
 		Text: "replicaCount: 3\nimage: {tag: 3.10.0}\n", Flags: []string{"--version", "3.9.7"}, Warnings: []string{"a downgrade from 3.10.0"},
 	},
 	"SASL on a version that cannot have it": {
-		Text:   "image: {tag: 3.8.1}\nauth: {client: {enabled: true}}\n",
-		Fields: map[string]string{"version": `"3.9.7"`, "authentication.sasl.usersSecretName": `"zk-users"`}, Warnings: []string{"does not support this with 3.8.1"},
+		Text:   "image: {tag: 3.8.8}\nauth: {client: {enabled: true}}\n",
+		Fields: map[string]string{"version": `"3.9.7"`, "authentication.sasl.usersSecretName": `"zk-users"`}, Warnings: []string{"does not support this with 3.8.8"},
 	},
 	"a custom zoo.cfg without plaintext": {
 		Text:   "tls: {client: {enabled: true, auth: none}}\nconfiguration: secureClientPort=2281\n",

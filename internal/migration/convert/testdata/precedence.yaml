@@ -24,8 +24,8 @@ Pravega:
       image: {tag: 3.8.4-0.2.15}
       config: {maxSessionTimeout: 120000, additionalConfig: {maxSessionTimeout: "20000", maxClientCnxns: "5"}}
       pod: {env: [{name: JVMFLAGS, value: -Xmx600m -Dzookeeper.commitLogCount=900}, {name: ZK_SERVER_HEAP, value: "300"}]}
-  spec: {version: 3.8.4, config.maxSessionTimeout: "120000", config.maxClientCnxns: null, config.commitLogCount: null, jvm.heapMiB: 600}
-  notes: [overrides it with 120000, overrides it with 60, overrides it with 500]
+  spec: {version: 3.9.7, config.maxSessionTimeout: "120000", config.maxClientCnxns: null, config.commitLogCount: null, jvm.heapMiB: 600}
+  notes: [3.8.4 has published vulnerabilities, overrides it with 120000, overrides it with 60, overrides it with 500]
 Stackable:
   input: |
     apiVersion: zookeeper.stackable.tech/v1alpha1
