@@ -78,7 +78,7 @@ type ZooKeeperEnsembleSpec struct {
 	// backup configures continuous backups to object storage or a PVC. Adding or removing it
 	// triggers a rolling update; other changes restart only the archiver. Removing it does not
 	// delete existing backups. It cannot be combined with snapshot.compression.method: snappy
-	// or digest.enabled: "false" in spec.config.
+	// in spec.config.
 	// +optional
 	Backup *Backup `json:"backup,omitempty"`
 

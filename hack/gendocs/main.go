@@ -135,6 +135,9 @@ func owner(d catalogue.Definition) string {
 
 func remarks(d catalogue.Definition) string {
 	text := d.Breaks
+	if d.DefaultOnly {
+		text += " `spec.config` accepts only the default."
+	}
 	if d.Secret {
 		text += " It is a secret."
 	}

@@ -38,6 +38,8 @@ type Definition struct {
 	Scope     Scope            `json:"scope"`
 	Change    Need             `json:"change"`
 	Owner     Owner            `json:"owner"`
+	// DefaultOnly says that a Boolean endangers data unless it has its default.
+	DefaultOnly bool `json:"defaultOnly,omitempty"`
 	// Secret says that the value must not be shown.
 	Secret bool `json:"secret,omitempty"`
 	// Breaks is one sentence on what a bad value does.
@@ -154,6 +156,12 @@ func release(text string) zkconfig.Version {
 		panic(err)
 	}
 	return version
+}
+
+// IsUnsafe reports whether a value endangers data, see [Definition.DefaultOnly].
+func IsUnsafe(key, value string) bool {
+	d, known := Lookup(key)
+	return known && d.DefaultOnly && !strings.EqualFold(value, d.Default)
 }
 
 // KnownIn reports whether the server of that version reads the property.

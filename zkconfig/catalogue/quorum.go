@@ -44,18 +44,18 @@ var quorumProperties = []Definition{
 	},
 	{
 		Name: "follower.skipLearnerRequestToNextProcessor", Type: Boolean, Default: "false",
-		Since: releases("3.7.0"), Malformed: MeansFalse,
-		Breaks: "It is only for ZooKeeper's own tests; do not change it.",
+		Since: releases("3.7.0"), Malformed: MeansFalse, DefaultOnly: true,
+		Breaks: "true is only for ZooKeeper's own tests.",
 	},
 	{
 		Name: "forceSnapshotSync", Type: Boolean, Default: "false",
-		Since: releases("3.5.0"), Malformed: MeansFalse,
-		Breaks: "true copies the whole tree to every member that joins; it is for tests.",
+		Since: releases("3.5.0"), Malformed: MeansFalse, DefaultOnly: true,
+		Breaks: "true copies the whole tree to every member that joins, and can leave uncommitted transactions in its log.",
 	},
 	{
 		Name: "forward_learner_requests_to_commit_processor_disabled", Type: Boolean, Default: "false",
-		Since: releases("3.7.0"), Malformed: MeansFalse,
-		Breaks: "It is only for ZooKeeper's own tests; do not change it.",
+		Since: releases("3.7.0"), Malformed: MeansFalse, DefaultOnly: true,
+		Breaks: "true is only for ZooKeeper's own tests.",
 	},
 	{
 		Name: "group.G", Type: List, Default: "none",

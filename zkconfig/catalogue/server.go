@@ -29,8 +29,8 @@ var serverProperties = []Definition{
 	},
 	{
 		Name: "closeSessionTxn.enabled", Type: Boolean, Default: "true",
-		Since: releases("3.6.0"), Malformed: MeansFalse,
-		Breaks: "false logs session closures in the format of old releases; do not change it.",
+		Since: releases("3.6.0"), Malformed: MeansFalse, DefaultOnly: true,
+		Breaks: "false leaves the deleted ephemeral znodes out of the log, so members can differ after a restart.",
 	},
 	{
 		Name: "commitLogCount", Type: Integer, Default: "500", Bounds: atLeast(500), Clamped: true,
@@ -79,7 +79,7 @@ var serverProperties = []Definition{
 	},
 	{
 		Name: "digest.enabled", Type: Boolean, Default: "true",
-		Since: releases("3.6.0"), Malformed: MeansFalse,
+		Since: releases("3.6.0"), Malformed: MeansFalse, DefaultOnly: true,
 		Breaks: "false hides that members hold different data.",
 	},
 	{

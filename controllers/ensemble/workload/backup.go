@@ -52,14 +52,9 @@ func checkBackup(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.E
 	if pod := b.Pod; pod != nil {
 		found = append(found, checkPod(path.Child("pod"), v1alpha1.PodTemplate{Env: pod.Env, Labels: pod.Labels, Annotations: pod.Annotations})...)
 	}
-	for key, value := range e.Spec.Config {
-		switch name, is := strings.TrimPrefix(key, "zookeeper."), strings.TrimFunc(value, zkconfig.IsJavaBlank); {
-		case name == "snapshot.compression.method" && strings.EqualFold(is, "snappy"):
-			found = append(found, field.Invalid(spec.Child("config").Key(key), value, "spec.backup cannot read such snapshots; use gz, or remove the property"))
-		case name == "digest.enabled" && !strings.EqualFold(is, "true"):
-			found = append(found, field.Invalid(spec.Child("config").Key(key), value,
-				"spec.backup needs digests to determine where a snapshot ends; remove the property"))
-		}
+	const compression = "snapshot.compression.method"
+	if value := e.Spec.Config[compression]; strings.EqualFold(strings.TrimFunc(value, zkconfig.IsJavaBlank), "snappy") {
+		found = append(found, field.Invalid(spec.Child("config").Key(compression), value, "spec.backup cannot read such snapshots; use gz, or remove the property"))
 	}
 	return found
 }

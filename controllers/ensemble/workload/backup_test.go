@@ -67,7 +67,6 @@ func TestInvalidBackupSpecIsRejected(t *testing.T) {
 		"use gz": func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Config = map[string]string{"snapshot.compression.method": "snappy"}
 		},
-		"spec.backup needs digests": func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Config = map[string]string{"digest.enabled": "false"} },
 	} {
 		in := input(backedUp, change)
 		if _, err := workload.Build(in); err == nil || !strings.Contains(err.Error(), want) {

@@ -49,6 +49,10 @@ func (c *Config) findings() []lint.Finding {
 			findings = append(findings, finding)
 			continue
 		}
+		if catalogue.IsUnsafe(key, e.Spec.Config[key]) {
+			findings = append(findings, unsafeValue(e, key))
+			continue
+		}
 		accepted[key] = e.Spec.Config[key]
 	}
 	findings = append(findings, validateProperties(e, accepted, version)...)
@@ -56,6 +60,19 @@ func (c *Config) findings() []lint.Finding {
 	findings = append(findings, maxBufferFindings(e)...)
 	slices.SortStableFunc(findings, func(a, b lint.Finding) int { return strings.Compare(a.Key, b.Key) })
 	return findings
+}
+
+// unsafeValue rejects a value that endangers data, as the API server does. An ensemble that was stored with it runs
+// with the default instead: an invalid spec would keep it from being updated, started or restored.
+func unsafeValue(e *v1alpha1.ZooKeeperEnsemble, key string) lint.Finding {
+	finding := lint.Finding{
+		Rule: lint.RiskyWrites, Severity: lint.Error, File: lint.StaticFile, Key: key,
+		Message: "Only the default is safe: " + catalogue.Find(key).Breaks, Fix: "Remove the key.",
+	}
+	if !e.CreationTimestamp.IsZero() {
+		finding.Severity, finding.Message = lint.Warning, "The operator ignores this value. "+finding.Message
+	}
+	return finding
 }
 
 // rejectKey returns a finding if a key is not allowed, regardless of its value.

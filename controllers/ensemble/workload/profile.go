@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
@@ -68,6 +69,7 @@ func withProfile(e *v1alpha1.ZooKeeperEnsemble, users map[string]string) map[str
 	merged := map[string]string{}
 	maps.Copy(merged, profiles[e.Spec.Profile].config)
 	maps.Copy(merged, users)
+	maps.DeleteFunc(merged, catalogue.IsUnsafe) // see [unsafeValue]
 	return merged
 }
 

@@ -10,3 +10,14 @@
   reason: The value still works, and the CRD supplies the same default. With the chart's default, helm upgrade failed after kubectl scale.
   differences:
     - 'zookeeper.spec.replicas: removed'
+
+- gate: crd
+  reason: >-
+    These values hide or cause differences between the members' data. An object that already has one can still be
+    updated, and the operator runs it with the default.
+  differences:
+    - "ZooKeeperEnsemble.spec.config: new rule !('closeSessionTxn.enabled' in self) || *"
+    - "ZooKeeperEnsemble.spec.config: new rule !('digest.enabled' in self) || *"
+    - "ZooKeeperEnsemble.spec.config: new rule !('follower.skipLearnerRequestToNextProcessor' in self) || *"
+    - "ZooKeeperEnsemble.spec.config: new rule !('forceSnapshotSync' in self) || *"
+    - "ZooKeeperEnsemble.spec.config: new rule !('forward_learner_requests_to_commit_processor_disabled' in self) || *"

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
 // createAndRestore creates an ensemble from the spec in a backup, and sends it the data.
@@ -79,6 +82,7 @@ func newEnsemble(s cli.Streams, record *backupspec.Record, namespace, name strin
 	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 	e.Spec.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapBackup}
 	warnOmitted(s, record)
+	omitUnsafeProperties(s, e)
 	if tls := e.Spec.TLS.Client; tls != nil && tls.SecretName != "" && isCopy(e, record) {
 		dataargs.Warn(s, "the certificate in the Secret %s must cover the host names of %s/%s", cli.Printable(tls.SecretName), namespace, name)
 	}
@@ -93,6 +97,16 @@ func (o restoreOptions) ignoreEarlierBackups(e *v1alpha1.ZooKeeperEnsemble, reco
 	}
 	metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, "true")
 	return true
+}
+
+// omitUnsafeProperties removes the properties of a stored spec that the API server rejects for a new ensemble.
+func omitUnsafeProperties(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) {
+	for _, key := range slices.Sorted(maps.Keys(e.Spec.Config)) {
+		if catalogue.IsUnsafe(key, e.Spec.Config[key]) {
+			dataargs.Warn(s, "%s is left out of spec.config, because only its default is safe", cli.Printable(key))
+			delete(e.Spec.Config, key)
+		}
+	}
 }
 
 // isCopy reports whether an ensemble can run beside the original.

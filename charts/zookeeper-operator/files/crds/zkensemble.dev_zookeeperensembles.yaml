@@ -159,7 +159,7 @@ spec:
                   backup configures continuous backups to object storage or a PVC. Adding or removing it
                   triggers a rolling update; other changes restart only the archiver. Removing it does not
                   delete existing backups. It cannot be combined with snapshot.compression.method: snappy
-                  or digest.enabled: "false" in spec.config.
+                  in spec.config.
                 properties:
                   archive:
                     description: |-
@@ -1216,6 +1216,14 @@ spec:
                 - message: clientPortAddress is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''clientPortAddress'' in self)'
+                - message: closeSessionTxn.enabled is unsafe unless it is true; remove
+                    it. The value false leaves the deleted ephemeral znodes out of
+                    the log, so members can differ after a restart
+                  optionalOldSelf: true
+                  rule: '!(''closeSessionTxn.enabled'' in self) || self[''closeSessionTxn.enabled'']
+                    in [''true'', ''True'', ''TRUE''] || (oldSelf.hasValue() && !(!(''closeSessionTxn.enabled''
+                    in oldSelf.value()) || oldSelf.value()[''closeSessionTxn.enabled'']
+                    in [''true'', ''True'', ''TRUE'']))'
                 - message: dataDir is managed by the operator; use spec.storage.data
                   reason: FieldValueForbidden
                   rule: '!(''dataDir'' in self)'
@@ -1228,6 +1236,13 @@ spec:
                 - message: db.autocreate is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''db.autocreate'' in self)'
+                - message: digest.enabled is unsafe unless it is true; remove it.
+                    The value false hides that members hold different data
+                  optionalOldSelf: true
+                  rule: '!(''digest.enabled'' in self) || self[''digest.enabled'']
+                    in [''true'', ''True'', ''TRUE''] || (oldSelf.hasValue() && !(!(''digest.enabled''
+                    in oldSelf.value()) || oldSelf.value()[''digest.enabled''] in
+                    [''true'', ''True'', ''TRUE'']))'
                 - message: DigestAuthenticationProvider.digestAlg is managed by the
                     operator; remove it
                   reason: FieldValueForbidden
@@ -1259,9 +1274,36 @@ spec:
                 - message: fips-mode is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''fips-mode'' in self)'
+                - message: follower.skipLearnerRequestToNextProcessor is unsafe unless
+                    it is false; remove it. The value true is only for ZooKeeper's
+                    own tests
+                  optionalOldSelf: true
+                  rule: '!(''follower.skipLearnerRequestToNextProcessor'' in self)
+                    || self[''follower.skipLearnerRequestToNextProcessor''] in [''false'',
+                    ''False'', ''FALSE''] || (oldSelf.hasValue() && !(!(''follower.skipLearnerRequestToNextProcessor''
+                    in oldSelf.value()) || oldSelf.value()[''follower.skipLearnerRequestToNextProcessor'']
+                    in [''false'', ''False'', ''FALSE'']))'
+                - message: forceSnapshotSync is unsafe unless it is false; remove
+                    it. The value true copies the whole tree to every member that
+                    joins, and can leave uncommitted transactions in its log
+                  optionalOldSelf: true
+                  rule: '!(''forceSnapshotSync'' in self) || self[''forceSnapshotSync'']
+                    in [''false'', ''False'', ''FALSE''] || (oldSelf.hasValue() &&
+                    !(!(''forceSnapshotSync'' in oldSelf.value()) || oldSelf.value()[''forceSnapshotSync'']
+                    in [''false'', ''False'', ''FALSE'']))'
                 - message: forceSync is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''forceSync'' in self)'
+                - message: forward_learner_requests_to_commit_processor_disabled is
+                    unsafe unless it is false; remove it. The value true is only for
+                    ZooKeeper's own tests
+                  optionalOldSelf: true
+                  rule: '!(''forward_learner_requests_to_commit_processor_disabled''
+                    in self) || self[''forward_learner_requests_to_commit_processor_disabled'']
+                    in [''false'', ''False'', ''FALSE''] || (oldSelf.hasValue() &&
+                    !(!(''forward_learner_requests_to_commit_processor_disabled''
+                    in oldSelf.value()) || oldSelf.value()[''forward_learner_requests_to_commit_processor_disabled'']
+                    in [''false'', ''False'', ''FALSE'']))'
                 - message: group.G is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!self.exists(k, k.startsWith(''group''))'
