@@ -22,7 +22,8 @@ import (
 )
 
 // history is a series of commands for one release of the ensemble chart, and what they must leave. Each command is
-// "install", "upgrade" or "released" (an installation of the baseline's chart) with Helm's flags, "scale N" or "version V".
+// "install", "upgrade" or "released" (an installation of the baseline's chart) with Helm's flags, "rollback",
+// "scale N" or "version V".
 type history struct {
 	commands string
 	// want is the ensemble's version and number of voters, and note is part of Helm's last output.
@@ -54,6 +55,8 @@ func checkHistories(t *testing.T, histories map[string]history) {
 				err = i.SubResource("scale").Patch(t.Context(), e, patch("replicas", words[1]), client.WithSubResourceBody(scale), client.FieldOwner("kubectl"))
 			case "version":
 				err = i.Patch(t.Context(), e, patch("version", `"`+words[1]+`"`), client.FieldOwner("kubectl-patch"))
+			case "rollback":
+				notes, err = i.helm("rollback", release)
 			case "released":
 				notes, err = i.helm(append([]string{"install", release, released}, words[1:]...)...)
 			default:
@@ -88,15 +91,17 @@ func TestEnsembleChartUpgradesOnlyAVersionThatItChose(t *testing.T) {
 func TestHelmUpgradeKeepsAScaledEnsemble(t *testing.T) {
 	t.Parallel()
 	checkHistories(t, map[string]history{
-		"new":         {"install; scale 5; upgrade --set spec.version=3.9.8", "3.9.8 x 5", ""},
-		"twice":       {"install; scale 5; upgrade; scale 7; upgrade --force-conflicts", "3.9.7 x 7", ""},
-		"explicit":    {"install --set spec.replicas=5; scale 7; upgrade --reuse-values", "3.9.7 x 7", "keeps the 7 voters"},
-		"changed":     {"install; scale 5; upgrade --set spec.replicas=3 --force-conflicts", "3.9.7 x 3", ""},
-		"values-only": {"released --set spec.replicas=5; upgrade --set spec.replicas=3", "3.9.7 x 3", ""},
-		"unscaled":    {"released; upgrade", "3.9.7 x 3", ""},
-		"old":         {"released; scale 5; upgrade", "3.9.7 x 5", ""},
-		"reused":      {"released; scale 5; upgrade --reuse-values; upgrade --reuse-values", "3.9.7 x 5", "keeps the 5 voters"},
-		"client-side": {"released --server-side=false; scale 5; upgrade; upgrade", "3.9.7 x 5", ""},
+		"new":                  {"install; scale 5; upgrade --set spec.version=3.9.8", "3.9.8 x 5", ""},
+		"twice":                {"install; scale 5; upgrade; scale 7; upgrade --force-conflicts", "3.9.7 x 7", ""},
+		"explicit":             {"install --set spec.replicas=5; scale 7; upgrade --reuse-values", "3.9.7 x 7", "keeps the 7 voters"},
+		"changed":              {"install; scale 5; upgrade --set spec.replicas=3 --force-conflicts", "3.9.7 x 3", ""},
+		"values-only":          {"released --set spec.replicas=5; upgrade --set spec.replicas=3", "3.9.7 x 3", ""},
+		"unscaled":             {"released; upgrade", "3.9.7 x 3", ""},
+		"old":                  {"released; scale 5; upgrade", "3.9.7 x 5", ""},
+		"reused":               {"released; scale 5; upgrade --reuse-values; upgrade --reuse-values", "3.9.7 x 5", "keeps the 5 voters"},
+		"rollback":             {"install; scale 5; upgrade; scale 7; upgrade; rollback", "3.9.7 x 7", ""},
+		"client-side-rollback": {"install --server-side=false; scale 5; upgrade; rollback", "3.9.7 x 5", ""},
+		"client-side":          {"released --server-side=false; scale 5; upgrade; upgrade", "3.9.7 x 5", ""},
 	})
 }
 

@@ -70,24 +70,27 @@ patch release, and only if the chart chose its version and its image.
 {{- $version -}}
 {{- end -}}
 
-{{- /* The value spec.replicas, as the annotation zkensemble.dev/chart-replicas records it for the next upgrade. */ -}}
-{{- define "zkensemble.replicasValue" -}}
-{{- .Values.spec.replicas | default "unset" -}}
-{{- end -}}
-
 {{- /*
-The number of voters to render, or nothing. After kubectl scale, that is the live number until the value changes:
-another number would conflict in a server-side apply, and a client-side one resets a field that is no longer rendered.
-A release without the annotation had the default 3, which --reuse-values carries over.
+The number of voters to render, or nothing. The annotation zkensemble.dev/chart-replicas has the last value of spec.replicas:
+a number, "unset", or "kept" if it is unset but rendered. Releases without it had the default 3, which --reuse-values keeps.
+
+After kubectl scale, a release that has rendered a number renders the live one until the value changes. The old number would
+conflict in a server-side apply, and a client-side one resets a field that is no longer rendered.
 */ -}}
 {{- define "zkensemble.replicas" -}}
 {{- $live := include "zkensemble.live" . | fromJson -}}
-{{- $unchanged := eq (include "zkensemble.replicasValue" .) (dig "metadata" "annotations" "zkensemble.dev/chart-replicas" "3" $live) -}}
-{{- if and (or $unchanged (not .Values.spec.replicas)) (include "zkensemble.setOutside" (dict "live" $live "field" "replicas")) -}}
+{{- $last := dig "metadata" "annotations" "zkensemble.dev/chart-replicas" "3" $live -}}
+{{- $value := .Values.spec.replicas | default "" | toString -}}
+{{- if and (ne $last "unset") (has $value (list "" $last)) (include "zkensemble.setOutside" (dict "live" $live "field" "replicas")) -}}
 {{- $live.spec.replicas -}}
 {{- else -}}
-{{- .Values.spec.replicas | default "" -}}
+{{- $value -}}
 {{- end -}}
+{{- end -}}
+
+{{- define "zkensemble.annotations" -}}
+{{- $replicas := .Values.spec.replicas | default (empty (include "zkensemble.replicas" .) | ternary "unset" "kept") | toString -}}
+{{- merge (dict "zkensemble.dev/chart-replicas" $replicas) (.Values.commonAnnotations | default dict) | toYaml -}}
 {{- end -}}
 
 {{- define "zkensemble.image" -}}

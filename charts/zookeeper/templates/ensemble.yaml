@@ -11,7 +11,7 @@ metadata:
   labels:
     {{- include "zkensemble.labels" . | nindent 4 }}
   annotations:
-    {{- merge (dict "zkensemble.dev/chart-replicas" (include "zkensemble.replicasValue" .)) (.Values.commonAnnotations | default dict) | toYaml | nindent 4 }}
+    {{- include "zkensemble.annotations" . | nindent 4 }}
 spec:
   {{- include "zkensemble.spec" . | nindent 2 }}
 {{- end }}
