@@ -16,23 +16,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// lastUnprotectedRelease is the newest release whose servers have no replay protection.
-const lastUnprotectedRelease = "651408192c9daa5bc375c4d9bdaf40c1d8184080"
-
-var _ = Describe("The update that adds replay protection", Serial, Label("replay", "replay-upgrade", "from-release", "from-"+lastUnprotectedRelease[:7]), func() {
+var _ = Describe("The update that adds replay protection", Serial, Label("replay", "replay-upgrade"), func() {
 	label := takingTurns("replay-all-complete", "replay-one-complete", "replay-none-complete")
-
-	BeforeEach(func(ctx SpecContext) {
-		DeferCleanup(func(ctx SpecContext) { cluster.InstallCommit(ctx, "") })
-		cluster.InstallCommit(ctx, lastUnprotectedRelease)
-	})
 
 	Context("with complete members", Ordered, label("replay-all-complete"), func() {
 		zk := unprotectedEnsemble("complete")
 
 		It("loses nothing", func(ctx SpecContext) {
-			upgrade := zk.createUnprotected(ctx)
-			upgrade()
+			startOperator := zk.createUnprotected(ctx)
+			startOperator()
 			zk.rollUnderLoad(ctx, requestProtection)
 		}, NodeTimeout(15*time.Minute))
 	})
@@ -42,7 +34,7 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 		zk.workload.NoNewACLs = true
 
 		It("repairs the others from it", func(ctx SpecContext) {
-			upgrade := zk.createUnprotected(ctx)
+			startOperator := zk.createUnprotected(ctx)
 			complete, incomplete := zk.Leader(), zk.Followers()
 			for _, follower := range incomplete {
 				zk.loseZnodes(ctx, follower)
@@ -53,7 +45,7 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 			Expect(zk.differences(ctx, zk.Member(complete))).To(BeEmpty(), "differences of the former leader")
 			got(zk.commandWorkload(ctx, "resume"))
 
-			upgrade()
+			startOperator()
 			// The incomplete members keep running while their votes are suspended, so the rule of one voter at a time applies throughout.
 			zk.rollUnderLoad(ctx, requestProtection)
 		}, NodeTimeout(25*time.Minute))
@@ -64,12 +56,12 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 		zk.workload.NoNewACLs = true
 
 		It("restarts no member, and kubectl zk verify names the paths", func(ctx SpecContext) {
-			folder, upgrade := pluginFolder(), zk.createUnprotected(ctx)
+			folder, startOperator := pluginFolder(), zk.createUnprotected(ctx)
 			for _, ordinal := range append(zk.Followers(), zk.Leader()) {
 				zk.loseZnodes(ctx, ordinal)
 			}
 			before := zk.pods(ctx)
-			upgrade()
+			startOperator()
 			must(zk.Change(ctx, requestProtection))
 			stalled := func(ctx context.Context) error {
 				return errors.Join(zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", "MembersDiffer"),
@@ -87,29 +79,35 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 	})
 })
 
-// unprotectedEnsemble declares an ensemble that the released operator does not repair.
+// unprotectedEnsemble declares an ensemble without replay protection, which the operator does not repair.
 func unprotectedEnsemble(name string) *Ensemble {
 	zk := Watched(name, sizedForReplay, RepairPolicy(v1alpha1.RepairManual))
-	zk.workload = replayWorkload
+	zk.spec.ReplayProtection, zk.workload = v1alpha1.ReplayProtectionDisabled, replayWorkload
 	return zk
 }
 
-// createUnprotected creates the ensemble under the released operator, and returns the function that upgrades the operator.
-func (e *Ensemble) createUnprotected(ctx context.Context) (upgrade func()) {
+// createUnprotected creates the ensemble and stops the operator, so that members can diverge unnoticed. The returned function starts it again.
+func (e *Ensemble) createUnprotected(ctx context.Context) (startOperator func()) {
 	GinkgoHelper()
-	over := e.DisturbOperator("run the released operator, and upgrade it")
+	over := e.DisturbOperator("stop the operator")
 	must(e.Create(ctx))
 	e.AwaitHealthy(ctx, beginTimeout)
 	e.awaitFilled(ctx)
+	start := func(ctx context.Context) {
+		cluster.scaleOperator(ctx, 1)
+		cluster.AwaitOperator(ctx)
+	}
+	DeferCleanup(start)
+	cluster.scaleOperator(ctx, 0)
 	return func() {
-		cluster.InstallCommit(ctx, "")
+		start(ctx)
 		over()
 	}
 }
 
-// requestProtection starts a rolling update, which applies the protective defaults.
+// requestProtection starts the rolling update that adds replay protection.
 func requestProtection(s *v1alpha1.ZooKeeperEnsembleSpec) {
-	CPU("60m")(s)
+	s.ReplayProtection = v1alpha1.ReplayProtectionEnabled
 	RepairPolicy(v1alpha1.RepairAutomatic)(s)
 }
 

@@ -4,7 +4,9 @@ package e2e
 
 import (
 	"bufio"
+	"context"
 	"io"
+	"strconv"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -24,16 +26,25 @@ var _ = Describe("5,000 sessions with watches and ephemeral znodes", Serial, Lab
 		must(zk.startWithProbe(ctx, pod))
 		zk.AwaitReady(ctx)
 
-		input, hold := io.Pipe()
-		printed, output := io.Pipe()
-		go func() {
-			output.CloseWithError(cluster.ExecTo(ctx, zk.Namespace, probePod, probePod, input, output, probePath, "sessions", "zk:2181", "5000"))
-		}()
-		Expect(bufio.NewReader(printed).ReadString('\n')).To(Equal("open\n"))
-
+		checkSessions := zk.holdSessions(ctx, 5000)
 		zk.updateAll(ctx, CPU("60m"))
 		Hold(ctx, 20*time.Second, "the ensemble stays ready for longer than a session's timeout", zk.isReady)
-		must(hold.Close())
-		Expect(io.ReadAll(printed)).To(BeEmpty())
+		checkSessions()
 	}, NodeTimeout(10*time.Minute))
 })
+
+// holdSessions opens sessions in the probe Pod. The returned function fails unless each still has its ephemeral znode and its watch.
+func (e *Ensemble) holdSessions(ctx context.Context, count int) (check func()) {
+	GinkgoHelper()
+	input, hold := io.Pipe()
+	printed, output := io.Pipe()
+	go func() {
+		output.CloseWithError(cluster.ExecTo(ctx, e.Namespace, probePod, probePod, input, output, probePath, "sessions", e.Name+":2181", strconv.Itoa(count)))
+	}()
+	Expect(bufio.NewReader(printed).ReadString('\n')).To(Equal("open\n"))
+	return func() {
+		GinkgoHelper()
+		must(hold.Close())
+		Expect(io.ReadAll(printed)).To(BeEmpty())
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"slices"
 	"strings"
 	"time"
 
@@ -155,53 +156,32 @@ var _ = Describe("An operator that is cut off from the members", Ordered, Serial
 var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 	zk := Running("upgraded")
 
-	It("restarts no Pod until the Pods change for another reason", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
+	It("updates the members, and only replaces the failed one when an upgrade to a missing agent is reverted", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
 		// A new tag for the same binaries counts as a new image.
 		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-upgrade"})))
-		before := zk.pods(ctx)
-		agent := agentImage(&before[0])
-		Expect(next).NotTo(Equal(agent))
-
 		over := zk.DisturbOperator("upgrade the operator")
-		old := zk.cluster.InstallOperator(ctx, next)
-		back := func(ctx SpecContext) {
-			if old != "" {
-				zk.cluster.InstallOperator(ctx, old)
-				old = ""
-			}
-		}
-		DeferCleanup(back)
-		zk.AwaitHealthy(ctx, healTimeout)
-		over()
-		Hold(ctx, 45*time.Second, "no Pod is restarted", zk.allUntouched(before))
-
-		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
-		after := zk.pods(ctx)
-		for i := range after {
-			Expect(agentImage(&after[i])).To(Equal(next), "the agent of %s came along", after[i].Name)
+		zk.expectRoll(ctx, func() error {
+			old := zk.cluster.InstallOperator(ctx, next)
+			DeferCleanup(func(ctx SpecContext) { zk.cluster.InstallOperator(ctx, old) })
+			over()
+			return nil
+		})
+		before := zk.pods(ctx)
+		for i := range before {
+			Expect(agentImage(&before[i])).To(Equal(next), "the agent of %s", before[i].Name)
 		}
 
-		over = zk.DisturbOperator("go back")
-		back(ctx)
-		zk.AwaitHealthy(ctx, healTimeout)
+		failing := slices.Max(zk.Followers())
+		over, recovered := zk.DisturbOperator("upgrade to a missing agent, and go back"), zk.Disturb("its agent is missing", failing)
+		zk.cluster.changeOperator(ctx, func(c *corev1.Container) { setArgument(c, agentImageFlag, missingImage) })
+		zk.AwaitNewPod(ctx, named(before, zk.Member(failing)), 2*time.Minute)
+		Hold(ctx, 20*time.Second, "the update stops at the first member", zk.allUntouched(before, zk.Member(failing)))
+		zk.cluster.InstallOperator(ctx, next)
+		zk.AwaitHealthy(ctx, 3*time.Minute)
 		over()
-		Hold(ctx, 30*time.Second, "no Pod is restarted", zk.allUntouched(after))
+		recovered()
+		must(zk.allUntouched(before, zk.Member(failing))(ctx))
 	}, NodeTimeout(10*time.Minute))
-
-	It("replaces only the failed member when an earlier bad spec is reverted", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
-		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-held"})))
-		before := zk.pods(ctx)
-		failed := zk.breakOne(ctx, Image(missingImage))
-
-		over := zk.DisturbOperator("upgrade the operator")
-		old := zk.cluster.InstallOperator(ctx, next)
-		DeferCleanup(func(ctx SpecContext) { zk.cluster.InstallOperator(ctx, old) })
-		must(zk.Change(ctx, Image("")))
-		zk.AwaitHealthy(ctx, 2*time.Minute)
-		over()
-		must(zk.allUntouched(before, zk.Member(failed))(ctx))
-		Expect(agentImage(got(zk.Pod(ctx, failed)))).To(Equal(agentImage(&before[0])), "the agent of the member that failed")
-	}, NodeTimeout(8*time.Minute))
 })
 
 // agentImage returns the image that provides a Pod's agent.

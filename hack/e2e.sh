@@ -40,7 +40,7 @@ selects() { list_specs "$1" >/dev/null; }
 # prepare builds what the selected specs need, because that can take longer than their timeouts.
 prepare() {
   local release
-  if selects 'metrics || from-release'; then
+  if selects metrics; then
     "$LIB/tool.sh" promtool >/dev/null
     "$LIB/tool.sh" prometheus >/dev/null
   fi

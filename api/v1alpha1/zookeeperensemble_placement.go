@@ -16,13 +16,14 @@ type Placement struct {
 
 	// zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
 	// using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
-	// if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
+	// if scheduling it would make the spread uneven. Defaults to Preferred, or to Disabled
+	// with topologySpreadConstraints.
 	// +optional
 	ZoneSpread ZoneSpread `json:"zoneSpread,omitempty"`
 
 	// minZones is the number of zones that must exist before two members can share a zone.
-	// Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
-	// otherwise.
+	// Requires zoneSpread: Required. Defaults to 3 for voters, unless their volumes were
+	// placed without that default, and to 1 otherwise.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	MinZones int32 `json:"minZones,omitempty"`

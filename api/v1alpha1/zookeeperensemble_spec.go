@@ -87,8 +87,8 @@ type ZooKeeperEnsembleSpec struct {
 	// +optional
 	Profile Profile `json:"profile,omitempty"`
 
-	// fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and, for
-	// new ensembles, conf. These commands require no authentication. Changing it triggers a
+	// fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and
+	// conf. These commands require no authentication. Changing it triggers a
 	// rolling update.
 	// +optional
 	// +listType=set
@@ -104,8 +104,8 @@ type ZooKeeperEnsembleSpec struct {
 
 	// quotaProtection is Enabled or Disabled. With Enabled, the operator limits world:anyone to
 	// reading /zookeeper, /zookeeper/quota and the quotas in it, so setquota needs the superuser.
-	// Disabled leaves these ACLs as they are. Changing it does not restart members. If unset, a
-	// new ensemble uses Enabled and one from before this field uses Disabled.
+	// Disabled leaves these ACLs as they are. Changing it does not restart members. Defaults to
+	// Enabled.
 	// +optional
 	QuotaProtection QuotaProtection `json:"quotaProtection,omitempty"`
 
@@ -148,7 +148,7 @@ type ZooKeeperEnsembleSpec struct {
 	// electionSnapshot is Always or WhenNeeded. With Always, a new leader writes a snapshot before it
 	// serves, so the pause grows with the data. With WhenNeeded, it does so only if its files may lack a
 	// transaction. WhenNeeded has no effect without replayProtection. Changing it triggers a rolling update.
-	// Defaults to WhenNeeded, or Always for an ensemble that was created before this field existed.
+	// Defaults to WhenNeeded.
 	// +optional
 	ElectionSnapshot ElectionSnapshot `json:"electionSnapshot,omitempty"`
 
@@ -431,8 +431,7 @@ type PodTemplate struct {
 	UserIDs UserIDs `json:"userIDs,omitempty"`
 
 	// serviceMesh is Disabled, Sidecar or Ambient. Disabled opts all Pods out of Istio and
-	// Linkerd. The labels and annotations fields override it. Defaults to Disabled for new
-	// ensembles.
+	// Linkerd. The labels and annotations fields override it. Defaults to Disabled.
 	// +optional
 	ServiceMesh ServiceMesh `json:"serviceMesh,omitempty"`
 }

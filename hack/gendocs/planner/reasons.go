@@ -248,7 +248,7 @@ var otherSection = section{"Other conditions and events", `<a id="reasons-of-sin
 	row("DigestsMatch", "`Consistent` is true: no serving member reports a [digest mismatch](../design/consistency.md#detection)."),
 	row("MemberDiverged", "`Consistent` is false: clients of different members may read different data. The operator [repairs](repair.md) members that a comparison of the trees shows to be wrong.",
 		advice+"keep all Pods and files. If no repair starts, see [When members differ](repair.md#when-members-differ)."),
-	row("NotCompared", "`Consistent` is unknown: there is no leader, a member has just started or runs an [older agent](operator-upgrade.md#limits-of-older-agents), the digests are disabled or unreliable, or a member has [withdrawn a report](../design/consistency.md#withdrawn-reports) of a difference.",
+	row("NotCompared", "`Consistent` is unknown: there is no leader, a member has just started, the digests are disabled or unreliable, or a member has [withdrawn a report](../design/consistency.md#withdrawn-reports) of a difference.",
 		advice+"compare the members with `kubectl zk verify`."),
 	row("Authenticated", "`Secure` is true: all member and client connections require TLS and authentication."),
 	row("NotConfirmed", "`Secure` is unknown: a member does not respond, or could still restart with the previous revision."),

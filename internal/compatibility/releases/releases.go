@@ -21,8 +21,6 @@ var list string
 type Release struct {
 	// Commit is the full hash, and Name its first seven characters.
 	Commit, Name string
-	// Rolls says that an upgrade from this release causes a rolling update, as every upgrade does.
-	Rolls bool
 }
 
 // All returns the releases, the oldest first.
@@ -30,7 +28,7 @@ func All() []Release {
 	var all []Release
 	for line := range strings.Lines(list) {
 		if commit := strings.TrimSpace(line); commit != "" && commit[0] != '#' {
-			all = append(all, Release{Commit: commit, Name: commit[:7], Rolls: true})
+			all = append(all, Release{Commit: commit, Name: commit[:7]})
 		}
 	}
 	return all
@@ -40,12 +38,6 @@ func All() []Release {
 func Baseline() Release {
 	all := All()
 	return all[len(all)-1]
-}
-
-// After reports whether this release is newer than the released commit with the given full hash.
-func (r Release) After(commit string) bool {
-	_, later, _ := strings.Cut(list, commit)
-	return strings.Contains(later, r.Commit)
 }
 
 // Tree returns the cached directory with the files of the release. root is the path of

@@ -1581,7 +1581,7 @@ spec:
                   electionSnapshot is Always or WhenNeeded. With Always, a new leader writes a snapshot before it
                   serves, so the pause grows with the data. With WhenNeeded, it does so only if its files may lack a
                   transaction. WhenNeeded has no effect without replayProtection. Changing it triggers a rolling update.
-                  Defaults to WhenNeeded, or Always for an ensemble that was created before this field existed.
+                  Defaults to WhenNeeded.
                 enum:
                 - Always
                 - WhenNeeded
@@ -1598,8 +1598,8 @@ spec:
                 type: integer
               fourLetterWords:
                 description: |-
-                  fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and, for
-                  new ensembles, conf. These commands require no authentication. Changing it triggers a
+                  fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and
+                  conf. These commands require no authentication. Changing it triggers a
                   rolling update.
                 items:
                   description: FourLetterWord is a diagnostic command that a server
@@ -2137,8 +2137,8 @@ spec:
                       minZones:
                         description: |-
                           minZones is the number of zones that must exist before two members can share a zone.
-                          Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
-                          otherwise.
+                          Requires zoneSpread: Required. Defaults to 3 for voters, unless their volumes were
+                          placed without that default, and to 1 otherwise.
                         format: int32
                         minimum: 1
                         maximum: 2147483647
@@ -2732,7 +2732,8 @@ spec:
                         description: |-
                           zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
                           using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
-                          if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
+                          if scheduling it would make the spread uneven. Defaults to Preferred, or to Disabled
+                          with topologySpreadConstraints.
                         enum:
                         - Disabled
                         - Preferred
@@ -2833,8 +2834,8 @@ spec:
                   minZones:
                     description: |-
                       minZones is the number of zones that must exist before two members can share a zone.
-                      Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
-                      otherwise.
+                      Requires zoneSpread: Required. Defaults to 3 for voters, unless their volumes were
+                      placed without that default, and to 1 otherwise.
                     format: int32
                     minimum: 1
                     maximum: 2147483647
@@ -3427,7 +3428,8 @@ spec:
                     description: |-
                       zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
                       using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
-                      if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
+                      if scheduling it would make the spread uneven. Defaults to Preferred, or to Disabled
+                      with topologySpreadConstraints.
                     enum:
                     - Disabled
                     - Preferred
@@ -3865,8 +3867,7 @@ spec:
                   serviceMesh:
                     description: |-
                       serviceMesh is Disabled, Sidecar or Ambient. Disabled opts all Pods out of Istio and
-                      Linkerd. The labels and annotations fields override it. Defaults to Disabled for new
-                      ensembles.
+                      Linkerd. The labels and annotations fields override it. Defaults to Disabled.
                     enum:
                     - Disabled
                     - Sidecar
@@ -4403,8 +4404,8 @@ spec:
                 description: |-
                   quotaProtection is Enabled or Disabled. With Enabled, the operator limits world:anyone to
                   reading /zookeeper, /zookeeper/quota and the quotas in it, so setquota needs the superuser.
-                  Disabled leaves these ACLs as they are. Changing it does not restart members. If unset, a
-                  new ensemble uses Enabled and one from before this field uses Disabled.
+                  Disabled leaves these ACLs as they are. Changing it does not restart members. Defaults to
+                  Enabled.
                 enum:
                 - Enabled
                 - Disabled
