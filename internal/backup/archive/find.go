@@ -37,6 +37,22 @@ func Candidates(ctx context.Context, s *store.Store, own contract.Ensemble, from
 	return found, nil
 }
 
+// OfName describes the archives that have a base backup and the namespace and name of an ensemble, the newest first.
+// If one cannot be listed, it returns the others and the first error.
+func OfName(ctx context.Context, s *store.Store, e contract.Ensemble) (found []contract.EarlierArchive, err error) {
+	candidates, err := Candidates(ctx, s, e, path.Join(e.Namespace, e.Name))
+	for _, a := range candidates {
+		if uid := path.Base(a.Folder); IsName(uid) {
+			bases, errList := a.Bases(ctx)
+			if err = cmp.Or(err, errList); len(bases) > 0 {
+				found = append(found, contract.EarlierArchive{UID: uid, Time: bases[len(bases)-1].Time, Since: bases[0].Time})
+			}
+		}
+	}
+	slices.SortStableFunc(found, func(x, y contract.EarlierArchive) int { return y.Time.Compare(x.Time) })
+	return found, err
+}
+
 // All returns the folders of a store that are named like archives.
 func All(ctx context.Context, s *store.Store) ([]Archive, error) {
 	found := []Archive{{Store: s}}

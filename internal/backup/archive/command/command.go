@@ -31,7 +31,7 @@ import (
 const usage = `usage, with the configuration in the variable ` + contract.EnvConfig + `:
   zookeeper-archiver run                        archive the ensemble
   zookeeper-archiver list [--from]              list the contents of the store
-  zookeeper-archiver vacant                     fail if it contains an earlier ensemble of this name
+  zookeeper-archiver vacant [--abandon]         fail if it contains an earlier ensemble of this name
   zookeeper-archiver check STATE                download and verify a recovery point
   zookeeper-archiver restore --member STATE     send it to a member that is waiting for a backup
   zookeeper-archiver download STATE             keep it in the scratch directory
@@ -61,6 +61,8 @@ type invocation struct {
 	from, member, generation, server, dir, name string
 	target                                      archive.Target
 	interval, wait                              time.Duration
+	abandon                                     []string
+	countOwn                                    bool
 }
 
 var errUsage = errors.New("invalid usage")
@@ -105,6 +107,8 @@ func (v *invocation) parse(args []string) (err error) {
 	flags.StringVar(&v.generation, contract.FlagLife, "", "restore only if that member is in this data generation (default: any)")
 	flags.StringVar(&v.restoreUID, contract.FlagRestore, "", "UID of the ZooKeeperRestore that the download belongs to")
 	flags.StringVar(&v.server, contract.FlagServer, "", "HOST:PORT of a server that answers srvr and mntr")
+	flags.StringSliceVar(&v.abandon, contract.FlagAbandon, nil, "UIDs of archives that vacant ignores, together with those that ended before them")
+	flags.BoolVar(&v.countOwn, contract.FlagCountOwn, false, "make vacant also fail if this ensemble's own archive has a backup")
 	flags.StringVar(&v.mounts.Credentials, "credentials-dir", contract.CredentialsDir, "directory with the credentials of the bucket")
 	flags.StringVar(&v.mounts.CA, "ca-dir", contract.CADir, "directory with the CA bundle for the bucket's certificate")
 	flags.StringVar(&v.superuser, "superuser-dir", contract.SuperuserDir, "directory with the superuser's digest")
@@ -173,7 +177,7 @@ func (v *invocation) do(ctx context.Context) (contract.Result, error) {
 	case contract.Copy:
 		return contract.Result{}, v.copyObjects(ctx)
 	case contract.Vacant:
-		return contract.Result{}, v.vacant(ctx)
+		return v.vacant(ctx)
 	case contract.Restore:
 		return v.restore(ctx)
 	case contract.Download:

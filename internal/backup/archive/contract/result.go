@@ -34,6 +34,8 @@ type Result struct {
 	NeedsStoredBytes int64 `json:"needsStoredBytes,omitempty"`
 	// Choice is set if the command failed because several archives match.
 	Choice *Choice `json:"choice,omitempty"`
+	// Occupied is set if [Vacant] found backups.
+	Occupied *Occupied `json:"occupied,omitempty"`
 	// Error is why the command failed, "" if it did not.
 	Error string `json:"error,omitempty"`
 	// Final means that a retry cannot succeed.
@@ -52,6 +54,9 @@ func ParseResult(message []byte) (*Result, error) {
 		for i := range c.Candidates {
 			clean(&c.Candidates[i].UID)
 		}
+	}
+	if o := r.Occupied; o != nil {
+		clean(&o.Newest.UID, &o.Abandon)
 	}
 	return &r, nil
 }
