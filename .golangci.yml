@@ -250,6 +250,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
             - github.com/zkensemble/zookeeper-operator/internal/kubernetes/drift
+            - github.com/zkensemble/zookeeper-operator/internal/backup/backupspec
             - github.com/zkensemble/zookeeper-operator/internal/migration/hostalias
             - github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/agentapi

@@ -245,7 +245,7 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		exported := lost.plugin(ctx, folder, "", "export", lost.Name, "--from-archive", "--path=/", fmt.Sprintf("--to=%#x", kept.Czxid))
 		Expect(exported).To(And(ContainSubstring(`"/kept"`), Not(ContainSubstring(`"/mistake"`))))
 
-		plain := Unwatched(lost.Namespace, "plain", Replicas(1), FromArchive(s3.bucket, lost, 0))
+		plain := Unwatched(lost.Namespace, "plain", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSDisabled), FromArchive(s3.bucket, lost, 0))
 		must(plain.Create(ctx))
 		plain.awaitNotRestored(ctx, "protected by tls.quorum")
 		plain.kubectl(ctx, "kubectl annotate zke plain zkensemble.dev/allow-unprotected-restore=true")

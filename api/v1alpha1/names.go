@@ -50,8 +50,10 @@ const AnnotationDiscardUnsavedData = "zkensemble.dev/discard-unsaved-data"
 // operator never writes it, and it has no effect once that Pod is gone.
 const AnnotationAcceptDataOf = "zkensemble.dev/accept-data-of"
 
-// AnnotationIgnoreEarlierBackups set to "true" on an ensemble dismisses the warning about backups of
-// earlier ensembles with its namespace and name. The operator never writes it.
+// AnnotationIgnoreEarlierBackups on an ensemble abandons the backups of earlier ensembles with its
+// namespace and name, so that it starts empty. The value is a comma-separated list of their UIDs, which
+// the status gives. It never covers a later ensemble's backups. The value "true" only dismisses the
+// warning of a running ensemble. The operator never writes it.
 const AnnotationIgnoreEarlierBackups = "zkensemble.dev/ignore-earlier-backups"
 
 // AnnotationRecordLimit confirms that no znode or transaction of an ensemble is larger than its
@@ -74,6 +76,10 @@ const AnnotationReplaceMember = "zkensemble.dev/replace-member"
 // AnnotationLife carries status.life (the data generation) on the PVCs, unless it is 0. An ensemble
 // that is recreated on them continues in that generation.
 const AnnotationLife = "zkensemble.dev/life"
+
+// AnnotationProtections lists the ensemble's TLS, authentication and network protections on its PVCs. An
+// ensemble that is recreated on them does not start with fewer.
+const AnnotationProtections = "zkensemble.dev/protections"
 
 // AnnotationOperator on a StatefulSet and on the formation record identifies the
 // operator that manages the ensemble, as <namespace>/<release>. No other operator

@@ -18,7 +18,7 @@ type BackupStatus struct {
 
 	// earlierArchives lists the backups of earlier ensembles with this namespace and name,
 	// newest first. It is empty once restoredFromEarlier is true, or if the annotation
-	// zkensemble.dev/ignore-earlier-backups is "true".
+	// zkensemble.dev/ignore-earlier-backups names them or is "true".
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8

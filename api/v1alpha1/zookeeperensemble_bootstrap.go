@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -14,8 +15,9 @@ type Bootstrap struct {
 	// from is the source of the initial data. Nothing starts an empty ensemble. Archive
 	// restores from a backup store. Backup restores from a backup file: the first member waits
 	// until "kubectl zk restore" uploads it. Ensemble migrates a running installation without
-	// downtime. An existing ensemble cannot switch from Nothing to another source, and the
-	// field has no effect after the initial bootstrap. Defaults to Nothing.
+	// downtime. An existing ensemble can switch from Nothing to Archive or Backup only while
+	// it reports CheckingStore or EarlierBackupsFound. The field has no effect after the
+	// initial bootstrap. Defaults to Nothing.
 	// +optional
 	// +kubebuilder:validation:Enum=Nothing;Backup;Archive;Ensemble
 	From BootstrapSource `json:"from,omitempty"`
@@ -49,6 +51,13 @@ const (
 // Restores reports whether the first member receives its data from a backup file or a
 // store.
 func (b Bootstrap) Restores() bool { return b.From == BootstrapBackup || b.From == BootstrapArchive }
+
+// AwaitsInitialData reports whether, according to the status, the ensemble has started no member because its
+// store has or may have backups of its namespace and name.
+func (e *ZooKeeperEnsemble) AwaitsInitialData() bool {
+	stalled := meta.FindStatusCondition(e.Status.Conditions, ConditionStalled)
+	return stalled != nil && (stalled.Reason == ReasonCheckingStore || stalled.Reason == ReasonEarlierBackupsFound)
+}
 
 // ArchiveSource selects an ensemble and a recovery point in a backup store.
 type ArchiveSource struct {

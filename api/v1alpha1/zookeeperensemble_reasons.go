@@ -18,6 +18,12 @@ const (
 	ReasonVolumesTerminating = "VolumesTerminating"
 	// ReasonFormationStarts: The ensemble is new. The formation record opens, so that servers with empty volumes can vote.
 	ReasonFormationStarts = "FormationStarts"
+	// ReasonCheckingStore: The ensemble has spec.backup and no data, so the Job NAME-store-check looks for backups of its namespace and name before any member starts. This takes a few seconds. A store that cannot be listed does not count as empty: the ensemble stalls, and the check is repeated.
+	ReasonCheckingStore = "CheckingStore"
+	// ReasonEarlierBackupsFound: The ensemble has no data, but its store has backups of this namespace and name, as after the loss of a namespace or a cluster. No member is started, because clients would write to an empty tree.
+	ReasonEarlierBackupsFound = "EarlierBackupsFound"
+	// ReasonProtectionsMissing: The ensemble was recreated on PVCs whose data had protections that the spec lacks. The spec is not applied, so no member is started.
+	ReasonProtectionsMissing = "ProtectionsMissing"
 	// ReasonRecordRestored: The formation record was deleted, or the ensemble was recreated on retained volumes. The record is recreated as closed, so an ensemble that never served stays in Forming.
 	ReasonRecordRestored = "RecordRestored"
 	// ReasonObjectsAdopted: The operator adopts objects that have the ensemble's names and labels but no owner, for example after a namespace restore. An ensemble that never served stays in Forming.

@@ -28,6 +28,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers') || self.metadata.name.endsWith('-servers'))",optionalOldSelf=true,message="metadata.name ends with -observers or -servers: these suffixes are reserved for the objects of other ensembles; use another name"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')",optionalOldSelf=true,message="metadata.name ends with -<word>-client: this suffix is reserved for the per-member and additional Services of other ensembles; use another name"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')",optionalOldSelf=true,message="metadata.name ends with -archiver: this suffix is reserved for the archivers of other ensembles; use another name"
+// +kubebuilder:validation:XValidation:rule="self.spec.?bootstrap.?from.orValue('Nothing') == 'Nothing' || oldSelf.spec.?bootstrap.?from.orValue('Nothing') != 'Nothing' || (self.spec.bootstrap.from != 'Ensemble' && has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'Stalled' && c.reason in ['CheckingStore', 'EarlierBackupsFound']))",fieldPath=".spec",message="bootstrap.from cannot become Backup or Archive, nor Ensemble: it applies only to a new ensemble; create another ensemble, or restore in place with a ZooKeeperRestore"
 type ZooKeeperEnsemble struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.

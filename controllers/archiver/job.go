@@ -28,7 +28,7 @@ func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, generatio
 // the ensemble's store has backups of an earlier ensemble with the same name. That check is skipped if the source has a UID,
 // or is that earlier ensemble. The Job also fails if the ensemble lacks a protection of the stored spec.
 func BootstrapJob(in Input, name string) *batchv1.Job {
-	in.bootstraps = true
+	in.Bootstraps = true
 	e, source := in.Ensemble, in.Ensemble.Spec.Bootstrap.Archive
 	pod, of := in.restorer(source, 0), source.Ensemble
 	if own := e.Spec.Backup; own != nil && of.UID == "" {
@@ -86,7 +86,7 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 		arguments = append(arguments, flag(contract.FlagTo, target.Time.UTC().Format(time.RFC3339)))
 	}
 	config := in.config(store)
-	if in.bootstraps {
+	if in.Bootstraps {
 		config.Unprotected = backupspec.Unprotected(in.Ensemble)
 	}
 	c := in.container(config, command, arguments...)

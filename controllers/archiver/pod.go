@@ -27,8 +27,8 @@ type Input struct {
 	Members *appsv1.StatefulSet
 	// Image is the operator image.
 	Image string
-
-	bootstraps bool // the Job restores into a new ensemble
+	// Bootstraps means that a Job restores into a new ensemble, which must have the protections of the stored spec.
+	Bootstraps bool
 }
 
 // Labels returns the Pod labels for a component such as [v1alpha1.ComponentArchiver].

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract"
 )
 
 const maxUID = 36
@@ -43,7 +44,7 @@ func (seen *observed) isNewestEarlier(uid string) bool {
 }
 
 func (seen *observed) earlierArchives() (archives []v1alpha1.EarlierArchive) {
-	for _, earlier := range seen.state.Earlier {
+	for _, earlier := range contract.NotDismissed(seen.state.Earlier, seen.ensemble.Annotations[v1alpha1.AnnotationIgnoreEarlierBackups]) {
 		archives = append(archives, v1alpha1.EarlierArchive{
 			UID: kube.Truncated(earlier.UID, maxUID), LastBaseTime: timeOf(earlier.Time), Message: kube.Message(earlier.Message(seen.key.Name)),
 		})
@@ -55,7 +56,7 @@ func (seen *observed) earlierArchives() (archives []v1alpha1.EarlierArchive) {
 func (r *Reconciler) announceEarlier(seen *observed, written *v1alpha1.BackupStatus) {
 	for _, found := range written.EarlierArchives {
 		if !slices.ContainsFunc(seen.ensemble.Status.Backup.EarlierArchives, func(known v1alpha1.EarlierArchive) bool { return known.UID == found.UID }) {
-			r.Recorder.Eventf(seen.ensemble, nil, corev1.EventTypeWarning, "EarlierBackupsFound", "Archive", "%s", found.Message)
+			r.Recorder.Eventf(seen.ensemble, nil, corev1.EventTypeWarning, v1alpha1.ReasonEarlierBackupsFound, "Archive", "%s", found.Message)
 			return
 		}
 	}

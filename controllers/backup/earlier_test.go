@@ -30,6 +30,13 @@ func (h *harness) restoreFrom(uid string) {
 	h.must(h.Delete(h.Context(), restore))
 }
 
+func (h *harness) ignoreEarlier(value string) {
+	h.Helper()
+	e := h.ensemble()
+	metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, value)
+	h.must(h.Update(h.Context(), e))
+}
+
 func TestEarlierBackupsAreReportedUntilResolved(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -39,11 +46,9 @@ func TestEarlierBackupsAreReportedUntilResolved(t *testing.T) {
 		"restored from them":            {func(h *harness) { h.restoreFrom("1c2d3e4f") }, 0},
 		"restored from the own archive": {func(h *harness) { h.restoreFrom(string(h.ensemble().UID)[:8]) }, 1},
 		"archiver down":                 {func(h *harness) { h.state = nil }, 1},
-		"dismissed": {func(h *harness) {
-			e := h.ensemble()
-			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, "true")
-			h.must(h.Update(h.Context(), e))
-		}, 0},
+		"abandoned":                     {func(h *harness) { h.ignoreEarlier("1c2d3e4f") }, 0},
+		"another one abandoned":         {func(h *harness) { h.ignoreEarlier("deadbeef") }, 1},
+		"dismissed":                     {func(h *harness) { h.ignoreEarlier("true") }, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

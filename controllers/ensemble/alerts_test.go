@@ -33,6 +33,7 @@ const (
 	memberNotServing = "ZooKeeperMemberNotServing"
 	notAsSpecified   = "ZooKeeperEnsembleNotReady"
 	stalled          = "ZooKeeperEnsembleStalled"
+	startBlocked     = "ZooKeeperStartBlocked"
 	pvcsTerminating  = "ZooKeeperVolumesTerminating"
 	waitsForUser     = "ZooKeeperWaitsForAPerson"
 	oneNode          = "ZooKeeperNotFaultTolerant"
@@ -84,6 +85,11 @@ func onlySpec(snap *state.Snapshot) {
 	f := &snap.Facts
 	f.Formation, f.Founders, f.VolumeSpan, f.Record = plan.Missing, 0, 0, nil
 	f.Groups[plan.Voters].Live, f.Groups[plan.Voters].Hold = 0, plan.Hold{}
+}
+
+func awaitsStore(snap *state.Snapshot, check plan.StoreCheck) {
+	onlySpec(snap)
+	snap.Facts.Formation, snap.Facts.Store, snap.StoreCheck.Previous = plan.Pending, check, "the last result"
 }
 
 func stoppedPermanently(snap *state.Snapshot) {
@@ -188,6 +194,13 @@ func TestAlerts(t *testing.T) {
 			noPods(snap)
 			snap.Facts.Formation, snap.Facts.Record, snap.Facts.Unbound = plan.Open, nil, true
 		}, nil, none, []string{memberNotServing, stalled}},
+		"the store is being checked":    {func(snap *state.Snapshot) { awaitsStore(snap, plan.StoreUnchecked) }, nil, none, []string{notAsSpecified}},
+		"the store cannot be checked":   {func(snap *state.Snapshot) { awaitsStore(snap, plan.StoreCheckFails) }, nil, none, []string{startBlocked, stalled}},
+		"the store has earlier backups": {func(snap *state.Snapshot) { awaitsStore(snap, plan.StoreOccupied) }, nil, none, []string{startBlocked, stalled}},
+		"retained PVCs have more protections": {func(snap *state.Snapshot) {
+			onlySpec(snap)
+			snap.Facts.EarlierEnsemble, snap.Facts.DropsProtections = true, true
+		}, nil, none, []string{startBlocked, stalled}},
 		"a wrong spec under one that serves": {wrongSpec, nil, none, []string{stalled}},
 
 		"another operator keeps it, and does not answer": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {

@@ -8,12 +8,14 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract"
 )
 
@@ -30,6 +32,11 @@ func (r *Reconciler) check(
 	}
 	source, job := cmp.Or(restore.Status.Source, sourceOf(restore, e)), &batchv1.Job{}
 	in := archiver.Input{Ensemble: e, Members: members, Image: r.Image}
+	formation := &corev1.ConfigMap{}
+	if _, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: e.Name + "-formation"}, formation); err != nil {
+		return progress{}, err
+	}
+	in.Bootstraps = formation.Data[agentapi.FormationStateKey] == string(agentapi.FormationPending)
 	wanted := archiver.DownloadJob(in, string(restore.UID), source)
 	wanted.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.RestoreKind, Name: restore.Name, UID: restore.UID, Controller: new(true),

@@ -22,6 +22,8 @@ type FormationState string
 const (
 	FormationOpen   FormationState = "open"   // blank disks of first members may vote
 	FormationClosed FormationState = "closed" // no blank disk ever votes again
+	// FormationPending precedes the other states while the operator checks the backup store. No member is started.
+	FormationPending FormationState = "pending"
 )
 
 // FormationBackup means that the first server starts from a backup or its own disk ([FormationSurvivorKey]), and that

@@ -16,6 +16,17 @@ groups:
           summary: The ensemble has lost its quorum.
           description: "{{ $labels.namespace }}/{{ $labels.ensemble }} cannot commit writes. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperquorumlost
+      - alert: ZooKeeperStartBlocked
+        expr: |
+          max by (namespace, ensemble) (zookeeper_ensemble_condition{condition="Stalled", status="true"}) == 1
+            and on (namespace, ensemble) zookeeper_ensemble_condition_timestamp_seconds{condition="Stalled", reason=~"EarlierBackupsFound|CheckingStore|ProtectionsMissing"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The ensemble does not start, because it could come back empty or unprotected.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} waits for a restore, its backup store or a corrected spec. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperstartblocked
       - alert: ZooKeeperNoMemberServes
         # Uses the members' metrics, so it works without the operator.
         expr: |

@@ -125,7 +125,7 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 // generation cause an outage.
 func (o *Observation) MayServe() bool {
 	mayRegainQuorum := !o.Life.Outage && !o.MajorityLost()
-	return !o.FromBackup && (o.count(serves) > 0 || mayRegainQuorum)
+	return !o.FromBackup && o.Formation != Pending && (o.count(serves) > 0 || mayRegainQuorum)
 }
 
 // RestoreObstacle returns why the members are not stopped for a restore. Clients are readmitted only when all voters have
@@ -163,7 +163,7 @@ func (o *Observation) generationObstacle(needed Set) Obstacle {
 	switch {
 	case o.Migration.Active():
 		return Migrating
-	case o.Formation != Closed || o.Unreadable:
+	case o.Formation != Closed && o.Formation != Pending, o.Unreadable:
 		return RecordsNotReady
 	case o.holdsTemplateBack():
 		return TemplateWithheld

@@ -42,9 +42,11 @@ var rules = []rule{
 	{"record without an owner", recordOwnerless, "Closes a formation record that was restored open."},
 	{"formation open", formationOpen, "Closes the [formation record](membership.md#the-formation-record) after the bootstrap."},
 	{"name conflict", nameConflict, "Only maintains the members while a required name is taken."},
+	{"protections missing", protectionsMissing, "Applies nothing while a recreated ensemble lacks a [protection of its PVCs](../operations/disaster-recovery.md#protections-of-retained-pvcs)."},
 	{"formation missing", formationMissing, "Creates the formation record."},
 	{"invalid", invalid, "Only [maintains the members](../operations/repair.md#while-the-spec-is-invalid) until the spec is valid."},
 	{"stopped", stopped, "Stops all members."},
+	{"formation pending", formationPending, "Starts no member until the [store is checked](../operations/archive.md#backups-of-an-earlier-ensemble), or a restore begins."},
 	{"migration completes", migrationCompletes, "Ends a [live migration](migration.md) once the source's Pods are gone."},
 	{"life ends", lifeEnds, "Deletes the Pods of an earlier [data generation](backups.md#data-generations)."},
 	{"life begins", lifeBegins, "Starts a new data generation with one voter."},
@@ -146,7 +148,7 @@ func (o *Observation) first(rules []rule) (Decision, string) {
 // decide makes a decision that lets the ordinary objects be applied.
 func (o *Observation) decide(kind Action, reason Reason) Decision {
 	d := Decision{Action: kind, Reason: reason, Apply: !o.Invalid && !o.NameConflict, Replicas: o.unblocked(Voters, o.replicas()), ObserverReplicas: o.Groups[Observers].Live}
-	if o.Stop || o.AwaitsLock || o.Life.Ends {
+	if o.Stop || o.AwaitsLock || o.Life.Ends || o.Formation == Pending {
 		d.Replicas = o.Groups[Voters].Live
 	} else if o.needsEveryDisk() {
 		d.ObserverReplicas = max(d.ObserverReplicas, o.unblocked(Observers, o.Record.Observers.Span()))

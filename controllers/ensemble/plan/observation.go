@@ -20,6 +20,9 @@ const (
 	// closed, as one that was restored from a backup. Its permissions were given at an
 	// earlier time, so it permits no more than a closed one.
 	Ownerless
+	// Pending means that no member was started, because the backup store is checked first. It permits no more than
+	// a closed record, but can still be opened.
+	Pending
 )
 
 // Group is one of the two StatefulSets of an ensemble.
@@ -235,13 +238,17 @@ type Observation struct {
 
 	Formation Formation
 	// EarlierEnsemble says that a live list found a StatefulSet, a volume claim or a
-	// members record of this name. It matters only while Formation is Missing.
+	// members record of this name. It matters only while Formation is Missing or Pending.
 	EarlierEnsemble bool
+	// DropsProtections says that the ensemble is recreated on volumes that record a protection which its spec lacks.
+	DropsProtections bool
+	// Store matters only while Formation is Pending.
+	Store StoreCheck
 	// Founders is the number of servers in the formation record's list, 0 when
 	// the record was restored without knowledge of them.
 	Founders int32
 	// FromBackup says that the ensemble begins with the data of a backup, which is not on
-	// all voters yet: it is specified while Formation is Missing, and is in the formation
+	// all voters yet: it is specified while Formation is Missing or Pending, and is in the formation
 	// record afterwards.
 	FromBackup bool
 	// BackupAwaited says that the first server waits for it.

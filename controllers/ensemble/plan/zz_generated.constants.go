@@ -7,7 +7,7 @@ const (
 	Wait               Action = 0  // does nothing. The reason says what the operator waits for
 	Done               Action = 1  // means that the ensemble matches its spec
 	Prove              Action = 2  // opens a session through each voter in Members and decides again. The reason is that of the waiting step
-	OpenFormation      Action = 3  // creates the formation record, and fails if it exists. For a restore it is closed, with one server
+	OpenFormation      Action = 3  // creates the formation record, or replaces a pending one. For a restore it is closed, with one server
 	CloseFormation     Action = 4  // closes the formation record permanently, or creates it closed. It also ends a restore
 	BeginLife          Action = 5  // writes a new data generation to the formation record, with Ordinal as its only voter
 	RecordMembers      Action = 6  // writes the members record from the committed configuration
@@ -41,6 +41,9 @@ const (
 	Stopped                  Reason = "Stopped"
 	VolumesTerminating       Reason = "VolumesTerminating"
 	FormationStarts          Reason = "FormationStarts"
+	CheckingStore            Reason = "CheckingStore"
+	EarlierBackupsFound      Reason = "EarlierBackupsFound"
+	ProtectionsMissing       Reason = "ProtectionsMissing"
 	RecordRestored           Reason = "RecordRestored"
 	ObjectsAdopted           Reason = "ObjectsAdopted"
 	FormationCompleted       Reason = "FormationCompleted"
@@ -122,7 +125,7 @@ const (
 func Reasons() []Reason {
 	return []Reason{
 		Paused, NameConflict, InvalidSpec, Stopping, Stopped, VolumesTerminating,
-		FormationStarts, RecordRestored, ObjectsAdopted, FormationCompleted, Forming, VolumesNotBound, BackupAwaited,
+		FormationStarts, CheckingStore, EarlierBackupsFound, ProtectionsMissing, RecordRestored, ObjectsAdopted, FormationCompleted, Forming, VolumesNotBound, BackupAwaited,
 		RestoreBegins, RecoveryBegins, LifeEnds,
 		PodTerminating, MemberDown, MemberStuck, RestartingServer, RepairingMember, RepairScheduled, RepairNeeded, ComparingMembers, ComparisonFailed, DataUnsaved, MembersDiffer, MembersNotServing, ProgressDeadlineExceeded,
 		MembershipChanged, MembershipUnread, RecordAhead, ForeignMember, RecordUnreadable,

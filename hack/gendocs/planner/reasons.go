@@ -42,6 +42,17 @@ var plannerSections = []section{
 	}},
 	{"Initial bootstrap", `<a id="an-ensemble-is-formed"></a>`, []reason{
 		row("FormationStarts", "The ensemble is new. The formation record opens, so that servers with empty volumes can vote."),
+		row("CheckingStore", "The ensemble has `spec.backup` and no data, so the Job `NAME-store-check` [looks for backups](archive.md#backups-of-an-earlier-ensemble) of its namespace and name before any member starts. "+
+			"This takes a few seconds. A store that cannot be listed does not count as empty: the ensemble stalls, and the check is repeated.",
+			advice+"if it is stalled, fix the cause in the status, such as a missing Secret. To start empty without the check, run the command in the status, which works only once."),
+		row("EarlierBackupsFound", "The ensemble has no data, but its store has [backups of this namespace and name](archive.md#backups-of-an-earlier-ensemble), as after the loss of a namespace or a cluster. "+
+			"No member is started, because clients would write to an empty tree.",
+			"*What you can do:*",
+			"* If the volumes were retained, run `kubectl zk recover NAME`. They can be newer than the backups.\n"+
+				"* Otherwise restore the backups with the first command in the status, or by adding `spec.bootstrap.archive`.\n"+
+				"* To start empty, run the second command. It names the backups that you abandon, and deletes none."),
+		row("ProtectionsMissing", "The ensemble was recreated on PVCs whose data had [protections](disaster-recovery.md#protections-of-retained-pvcs) that the spec lacks. The spec is not applied, so no member is started.",
+			advice+"add the settings that the status names. To serve the data without them, run the command in the status."),
 		row("RecordRestored", "The formation record was deleted, or the ensemble was recreated on retained volumes. The record is recreated as closed, so an ensemble that never served stays in `Forming`."),
 		row("ObjectsAdopted", "The operator [adopts](../design/ownership.md#restored-objects) objects that have the ensemble's names and labels but no owner, for example after a namespace restore. An ensemble that never served stays in `Forming`."),
 		row("FormationCompleted", "The bootstrap or restore is complete, the formation record is closed, and clients can connect."),

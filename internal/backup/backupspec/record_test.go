@@ -85,12 +85,13 @@ services: {client: {annotations: *a}, headless: {annotations: *a}, members: {ann
 func TestProtectionsKeepTheirStoredNames(t *testing.T) {
 	t.Parallel()
 	want := []string{
-		"authentication.requireAnyOf", "authentication.sasl", "network.clients",
+		"authentication.requireAnyOf", "authentication.sasl", "network.clients", "quotaProtection",
 		"tls.client", "tls.client.clientCertificates=Required", "tls.client.mode=Required", "tls.quorum",
 	}
 	e := protected(t)
-	if has, lacks := Of(e).Protections, Unprotected(&v1alpha1.ZooKeeperEnsemble{}); !slices.Equal(has, want) || !slices.Equal(lacks, want) {
-		t.Errorf("a protected spec has %v, and the default lacks %v", has, lacks)
+	open := withSpec(t, "{tls: {quorum: {mode: Disabled}}, network: {policy: Disabled}, quotaProtection: Disabled}")
+	if has, lacks := Of(e).Protections, Unprotected(open); !slices.Equal(has, want) || !slices.Equal(lacks, want) {
+		t.Errorf("a protected spec has %v, and an open one lacks %v", has, lacks)
 	}
 	e.Spec.TLS.Client.Mode = v1alpha1.ClientTLSOptional
 	if got := Unprotected(e); !slices.Equal(got, []string{"tls.client.mode=Required"}) {

@@ -21,3 +21,8 @@
     - "ZooKeeperEnsemble.spec.config: new rule !('follower.skipLearnerRequestToNextProcessor' in self) || *"
     - "ZooKeeperEnsemble.spec.config: new rule !('forceSnapshotSync' in self) || *"
     - "ZooKeeperEnsemble.spec.config: new rule !('forward_learner_requests_to_commit_processor_disabled' in self) || *"
+
+- gate: crd
+  reason: The rule against adding spec.bootstrap moved to the root, where it can read the status. It now allows more.
+  differences:
+    - "ZooKeeperEnsemble: new rule self.spec.?bootstrap.?from.orValue('Nothing') == 'Nothing' || *"

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"compress/gzip"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +38,8 @@ func checkStoredSpecs(t *testing.T, fixtures string) {
 	want := &backupspec.Record{Namespace: "default", Name: "zk", Spec: original.Spec, Omitted: []string{"spec.pod.env[API_TOKEN]"}}
 	want.Spec.Pod.Env = want.Spec.Pod.Env[:1]
 	// A restore compares the stored names with today's, so a renamed protection would no longer be enforced.
-	want.Protections = backupspec.Of(&original).Protections
+	// These releases did not list the protection of the quotas.
+	want.Protections = slices.DeleteFunc(backupspec.Of(&original).Protections, func(p string) bool { return p == contract.ProtectionQuotas })
 
 	keys, err := backupcrypto.ParseIdentities(strings.NewReader(readFile(t, fixtures+keyFile)))
 	must(t, err)

@@ -48,7 +48,7 @@ var Table = [...]Definition{
 	{"Wait", Ensemble, 0, "", "does nothing. The reason says what the operator waits for"},
 	{"Done", Ensemble, 0, "", "means that the ensemble matches its spec"},
 	{"Prove", Members, 0, "", "opens a session through each voter in Members and decides again. The reason is that of the waiting step"},
-	{"OpenFormation", Ensemble, 0, "bootstrap a new ensemble on empty volumes", "creates the formation record, and fails if it exists. For a restore it is closed, with one server"},
+	{"OpenFormation", Ensemble, 0, "bootstrap a new ensemble on empty volumes", "creates the formation record, or replaces a pending one. For a restore it is closed, with one server"},
 	{"CloseFormation", Ensemble, ImprovesSafety, "stop members with empty volumes from voting", "closes the formation record permanently, or creates it closed. It also ends a restore"},
 	{"BeginLife", Ensemble, DryRun, "start a new data generation with one voter", "writes a new data generation to the formation record, with Ordinal as its only voter"},
 	{"RecordMembers", Ensemble, ImprovesSafety, "record the membership", "writes the members record from the committed configuration"},

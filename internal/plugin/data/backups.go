@@ -111,10 +111,10 @@ func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEn
 
 // writeEarlier warns about backups of earlier ensembles, unless they were restored or dismissed.
 func writeEarlier(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, state *contract.State) {
-	if e.Status.Backup.RestoredFromEarlier || e.Annotations[v1alpha1.AnnotationIgnoreEarlierBackups] == "true" {
+	if e.Status.Backup.RestoredFromEarlier {
 		return
 	}
-	for _, earlier := range state.Earlier {
+	for _, earlier := range contract.NotDismissed(state.Earlier, e.Annotations[v1alpha1.AnnotationIgnoreEarlierBackups]) {
 		advice, restore := earlier.Advice(e.Name)
 		fmt.Fprintln(s.Err, "!", advice, s.Target.In(e.Namespace).ZK(restore...)) // not wrapped, so that the command can be copied
 	}

@@ -12,12 +12,14 @@ import (
 
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi/legacytext"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
@@ -96,14 +98,22 @@ func (o recoverOptions) checkFlags() error {
 	}
 }
 
-// lacksPVCs reports whether an ensemble does not exist, or has not started because of objects with its names.
+// lacksPVCs reports whether an ensemble does not exist, or has not started because of objects with its names
+// or backups in its store.
 func lacksPVCs(ctx context.Context, c *kube.Cluster, argument string) (bool, error) {
 	e, err := c.GetEnsemble(ctx, argument)
-	if err != nil || kube.ConditionOf(e, v1alpha1.ConditionStalled).Reason != v1alpha1.ReasonNameConflict {
+	switch {
+	case err != nil:
 		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
+	case kube.ConditionOf(e, v1alpha1.ConditionStalled).Reason != v1alpha1.ReasonNameConflict:
+		return e.AwaitsInitialData(), nil
+	}
+	formation := &corev1.ConfigMap{}
+	if _, err := c.GetIfExists(ctx, e.Namespace, workload.FormationName(e.Name), formation); err != nil {
+		return false, err
 	}
 	started, err := c.GetIfExists(ctx, e.Namespace, e.Name, &appsv1.StatefulSet{})
-	return !started, err
+	return !started || formation.Data[agentapi.FormationStateKey] == string(agentapi.FormationPending), err
 }
 
 func (o recoverOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, name string) error {

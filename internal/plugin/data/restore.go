@@ -57,7 +57,7 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Short: "Restore an ensemble from a backup",
 		Long: "Restore an ensemble from a backup, or with --to recover to an earlier point in time. If the ensemble does not exist, it is " +
 			"created from the spec in the backup, including TLS and authentication. A new ensemble with " +
-			"spec.bootstrap.from: Backup waits for this command. Any other ensemble needs --in-place, which verifies the backup, " +
+			"spec.bootstrap.from: Backup waits for this command, and so does one that reports EarlierBackupsFound. Any other ensemble needs --in-place, which verifies the backup, " +
 			"shows its source, time and znode count, asks for confirmation, stops all members and moves their data aside. All sessions expire and their ephemeral znodes are deleted, so clients " +
 			"must open new sessions.\n\n" +
 			"To migrate from another ZooKeeper installation, pass a version-2 directory instead of a backup: a copy of the leader's, " +
@@ -123,6 +123,7 @@ func (o restoreOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	e, err := c.GetEnsemble(ctx, name)
 	isNew := apierrors.IsNotFound(err) && !o.inPlace
 	create := o.dryRun || isNew
+	o.inPlace = o.inPlace || (err == nil && e.AwaitsInitialData()) // it has no data to replace
 	switch {
 	case err != nil && !create:
 		return err
@@ -171,27 +172,38 @@ func (o restoreOptions) uploadFile(ctx context.Context, s cli.Streams, c *kube.C
 
 // restoreWaiting restores into an ensemble that waits for a backup.
 func (o restoreOptions) restoreWaiting(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, b *localBackup) error {
-	if b.specErr != nil && len(unprotected(e)) > 0 {
-		return fmt.Errorf("%w. %s", b.specErr, contract.UnprotectedHelp(e.Name))
-	}
-	if err := contract.CheckProtections(b.manifest.Ensemble, unprotected(e), e.Name); err != nil {
+	if err := b.checkProtections(e); err != nil {
 		return err
 	}
 	if err := o.send(ctx, s, c, e, b); err != nil {
 		return err
 	}
+	o.dismissRestored(ctx, s, c, e, b)
+	return nil
+}
+
+// checkProtections fails if a new ensemble lacks a protection of the backup.
+func (b *localBackup) checkProtections(e *v1alpha1.ZooKeeperEnsemble) error {
+	if b.specErr != nil && len(unprotected(e)) > 0 {
+		return fmt.Errorf("%w. %s", b.specErr, contract.UnprotectedHelp(e.Name))
+	}
+	return contract.CheckProtections(b.manifest.Ensemble, unprotected(e), e.Name)
+}
+
+// dismissRestored keeps the status of an ensemble from advising a restore of the backups that it has just received.
+func (o restoreOptions) dismissRestored(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, b *localBackup) {
 	before := client.MergeFrom(e.DeepCopy())
 	if record, err := b.record(); err == nil && o.ignoreEarlierBackups(e, record) {
 		if err := c.Patch(ctx, e, before, client.FieldOwner(kube.FieldOwner)); err != nil {
 			dataargs.Warn(s, "the data is restored, but the annotation %s=true could not be set: %v", v1alpha1.AnnotationIgnoreEarlierBackups, err)
 		}
 	}
-	return nil
 }
 
-// unprotected returns the protections that a new ensemble lacks. A restore in place keeps the ensemble's settings.
+// unprotected returns the protections that a new ensemble lacks. One that has served keeps its settings in a restore.
 func unprotected(e *v1alpha1.ZooKeeperEnsemble) []string {
-	if e.Spec.Bootstrap.From != v1alpha1.BootstrapBackup || e.Status.Life > 0 {
+	awaitsFile := e.Spec.Bootstrap.From == v1alpha1.BootstrapBackup && e.Status.Life == 0
+	if !awaitsFile && !e.AwaitsInitialData() {
 		return nil
 	}
 	return backupspec.Unprotected(e)

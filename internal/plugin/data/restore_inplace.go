@@ -23,6 +23,9 @@ import (
 
 // restoreInPlace replaces an ensemble's data with a backup, which was verified before any member is stopped.
 func (o restoreOptions) restoreInPlace(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, b *localBackup) error {
+	if err := b.checkProtections(e); err != nil {
+		return err
+	}
 	summary, err := b.checkFits(ctx, c, e)
 	if err != nil {
 		return err
@@ -40,6 +43,9 @@ func (o restoreOptions) restoreInPlace(ctx context.Context, s cli.Streams, c *ku
 	o.incarnation = strconv.Itoa(int(restore.Status.Life))
 	if err := o.send(ctx, s, c, e, b); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or return to the previous data as described by %s", err, c.Target.ZK("status", e.Name))
+	}
+	if e.AwaitsInitialData() {
+		o.dismissRestored(ctx, s, c, e, b)
 	}
 	return nil
 }
@@ -113,6 +119,9 @@ func (b backupSummary) write(s cli.Streams) {
 // confirm shows a verified backup, and prompts for a restore in place.
 func (o restoreOptions) confirm(ctx context.Context, s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, b backupSummary) error {
 	b.write(s)
+	if e.AwaitsInitialData() {
+		return o.ask(ctx, s, fmt.Sprintf("This starts %s/%s with the backup at %s.", e.Namespace, e.Name, b.zxid))
+	}
 	return o.ask(ctx, s, fmt.Sprintf("This stops all members of %s/%s, expires all sessions, and replaces its data with the backup at %s.", e.Namespace, e.Name, b.zxid))
 }
 

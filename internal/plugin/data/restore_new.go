@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
@@ -83,6 +84,10 @@ func newEnsemble(s cli.Streams, record *backupspec.Record, namespace, name strin
 	e.Spec.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapBackup}
 	warnOmitted(s, record)
 	omitUnsafeProperties(s, e)
+	restricted := func(r *backupspec.Record) bool { return slices.Contains(r.Protections, contract.ProtectionNetwork) }
+	if restricted(backupspec.Of(e)) && !restricted(record) {
+		dataargs.Warn(s, "the original admitted clients from every namespace, and this ensemble admits only its own; list any others in spec.network.clients")
+	}
 	if tls := e.Spec.TLS.Client; tls != nil && tls.SecretName != "" && isCopy(e, record) {
 		dataargs.Warn(s, "the certificate in the Secret %s must cover the host names of %s/%s", cli.Printable(tls.SecretName), namespace, name)
 	}

@@ -24,7 +24,7 @@ func writeBackupStatus(s cli.Streams, w *strings.Builder, e *v1alpha1.ZooKeeperE
 		fmt.Fprintf(w, "\n! %s\n", target.Qualify(earlier.Message))
 	}
 	if len(status.EarlierArchives) > 0 {
-		keep := target.Kubectl("annotate", "zke", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups+"=true")
+		keep := target.Kubectl("annotate", "zke", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups+"=true", "--overwrite")
 		fmt.Fprintln(w, "  To keep the current data, run:", keep)
 	}
 }

@@ -59,6 +59,8 @@ func (s *clusterView) observeBootstrap(o *plan.Observation) {
 	switch set := s.sets[plan.Voters]; {
 	case set == nil:
 		o.Formation, o.EarlierEnsemble = plan.Missing, len(s.pvcs) > 0
+	case s.current.AwaitsInitialData() && !o.FromBackup && s.next.Spec.Backup != nil:
+		o.Formation = plan.Pending // only the operator can check the store
 	case o.FromBackup:
 		o.Formation, o.Founders, o.BackupAwaited = plan.Closed, *set.Spec.Replicas, true
 	default:

@@ -1126,8 +1126,9 @@ spec:
                       from is the source of the initial data. Nothing starts an empty ensemble. Archive
                       restores from a backup store. Backup restores from a backup file: the first member waits
                       until "kubectl zk restore" uploads it. Ensemble migrates a running installation without
-                      downtime. An existing ensemble cannot switch from Nothing to another source, and the
-                      field has no effect after the initial bootstrap. Defaults to Nothing.
+                      downtime. An existing ensemble can switch from Nothing to Archive or Backup only while
+                      it reports CheckingStore or EarlierBackupsFound. The field has no effect after the
+                      initial bootstrap. Defaults to Nothing.
                     enum:
                     - Nothing
                     - Backup
@@ -5255,12 +5256,6 @@ spec:
                 || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s,
                 has(s.type) && s.type == ''NodePort''))) || self.?network.?clients.hasValue()
                 || self.?network.?policy.orValue(''Enabled'') == ''Disabled'''
-            - message: 'bootstrap.from cannot become Backup or Archive, nor Ensemble:
-                it applies only to a new ensemble; create another ensemble, or restore
-                in place with a ZooKeeperRestore'
-              rule: '!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from
-                != ''Nothing'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
-                && oldSelf.bootstrap.from != ''Nothing'')'
             - message: bootstrap.archive has no store, and there is no backup.store
                 to default to; set bootstrap.archive.store
               rule: '!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store)
@@ -5311,7 +5306,7 @@ spec:
                     description: |-
                       earlierArchives lists the backups of earlier ensembles with this namespace and name,
                       newest first. It is empty once restoredFromEarlier is true, or if the annotation
-                      zkensemble.dev/ignore-earlier-backups is "true".
+                      zkensemble.dev/ignore-earlier-backups names them or is "true".
                     items:
                       description: EarlierArchive identifies the backups of an earlier
                         ensemble.
@@ -5808,6 +5803,14 @@ spec:
             the archivers of other ensembles; use another name'
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')
+        - fieldPath: .spec
+          message: 'bootstrap.from cannot become Backup or Archive, nor Ensemble:
+            it applies only to a new ensemble; create another ensemble, or restore
+            in place with a ZooKeeperRestore'
+          rule: self.spec.?bootstrap.?from.orValue('Nothing') == 'Nothing' || oldSelf.spec.?bootstrap.?from.orValue('Nothing')
+            != 'Nothing' || (self.spec.bootstrap.from != 'Ensemble' && has(oldSelf.status)
+            && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.type == 'Stalled' && c.reason in ['CheckingStore', 'EarlierBackupsFound']))
     served: true
     storage: true
     subresources:

@@ -31,6 +31,9 @@ func (ex *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d pla
 	if snap.AwaitsArchive(d) {
 		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.supplyArchive(ctx, snap, outcome) }))
 	}
+	if d.Reason == plan.CheckingStore || d.Reason == plan.EarlierBackupsFound {
+		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.syncStoreCheck(ctx, snap) }))
+	}
 	for _, write := range ex.extraWrites(snap, outcome) {
 		err := withDeadline(ctx, deadline, write)
 		switch {

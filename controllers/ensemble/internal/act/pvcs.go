@@ -17,11 +17,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 )
 
 // syncPVCMetadata updates PVC metadata: it removes the departed label when a member returns, syncs the owner
-// reference with the retention policy, and sets the data generation and the operator's label. The departed label
-// is removed before the member can join, so a delayed deletion that was planned while the member was away
+// reference with the retention policy, and sets the data generation, the protections and the operator's label.
+// The departed label is removed before the member can join, so a delayed deletion that was planned while the member was away
 // fails its resource version precondition.
 func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
 	for _, c := range snap.PVCs {
@@ -35,6 +36,7 @@ func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, o
 		syncOwner(snap.Ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
 		workload.SetLifeOfClaim(&changed.ObjectMeta, snap.DataGeneration)
+		backupspec.RecordOnClaim(snap.Ensemble, &changed.ObjectMeta)
 		state.RecordExpansionEnd(changed, snap.Clock.Now())
 		if differsInMetadata(c.PersistentVolumeClaim, changed) {
 			outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))

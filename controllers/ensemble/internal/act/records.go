@@ -12,20 +12,33 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// openFormation creates the formation record. The record either allows members with empty disks to vote or,
-// for a restore, allows none to vote and names the server that receives the backup. It uses create rather
-// than update, so if two operators race, one of them fails.
+// openFormation creates the formation record, or replaces a pending one. If two operators race, one of them fails.
 func (ex *Executor) openFormation(ctx context.Context, snap *state.Snapshot) error {
-	in := snap.Input
-	if in.Source != nil {
-		return ex.createFormation(ctx, snap, workload.MigrationRecord(snap.Ensemble, in.Source))
+	record := initialFormationRecord(snap)
+	if snap.FormationRecord == nil {
+		return ex.createFormation(ctx, snap, record)
 	}
-	if snap.Facts.FromBackup {
-		return ex.createFormation(ctx, snap, workload.BackupRecord(in))
+	opened := snap.FormationRecord.DeepCopy()
+	opened.Data = record.Data
+	return ex.Change(ctx, snap.FormationRecord, opened)
+}
+
+// initialFormationRecord returns the record of a new ensemble. It allows members with empty disks to vote, or is
+// pending until the store is checked. For a restore, it allows none to vote and names the server that receives the backup.
+func initialFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
+	switch in := snap.Input; {
+	case in.Source != nil:
+		return workload.MigrationRecord(snap.Ensemble, in.Source)
+	case snap.Facts.FromBackup:
+		return workload.BackupRecord(in)
+	case snap.FormationRecord == nil && snap.ChecksStore():
+		return workload.FormationRecord(snap.Ensemble, agentapi.FormationPending, zkconfig.Membership{})
+	default:
+		return workload.FormationRecord(snap.Ensemble, agentapi.FormationOpen, workload.FormationMembership(in))
 	}
-	return ex.createFormation(ctx, snap, workload.FormationRecord(snap.Ensemble, agentapi.FormationOpen, workload.FormationMembership(in)))
 }
 
 // closeFormation permanently closes the formation record, or writes a closed one if it is missing or
@@ -37,7 +50,7 @@ func (ex *Executor) closeFormation(ctx context.Context, snap *state.Snapshot) er
 	}
 	closed := snap.FormationRecord.DeepCopy()
 	switch {
-	case snap.FormationRecordErr != nil:
+	case snap.FormationRecordErr != nil, snap.FormationIsPending():
 		closed.Data = ex.replacementFormationRecord(snap).Data
 	case snap.Facts.FromBackup:
 		closed.Data = closedFormationRecord(snap).Data

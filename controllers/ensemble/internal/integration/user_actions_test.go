@@ -195,6 +195,9 @@ func (h *harness) setNode(pod string, ready corev1.ConditionStatus, taints ...co
 func (h *harness) settled(replicas int32, change ...func(*v1alpha1.ZooKeeperEnsemble)) *v1alpha1.ZooKeeperEnsemble {
 	h.Helper()
 	e := h.createEnsemble(replicas, change...)
+	if e.Spec.Backup != nil {
+		h.passStoreCheck()
+	}
 	h.AwaitSettled(e)
 	return e
 }

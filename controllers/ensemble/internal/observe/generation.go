@@ -25,7 +25,7 @@ func findDataGeneration(snap *state.Snapshot) {
 			snap.DataGeneration = max(snap.DataGeneration, workload.LifeOf(&set.Live.Spec.Template.Spec))
 		}
 	}
-	if snap.FormationRecord == nil && snap.VoterSet == nil {
+	if (snap.FormationRecord == nil || snap.FormationIsPending()) && !startedMembers(snap) {
 		for _, c := range snap.PVCs {
 			snap.DataGeneration = max(snap.DataGeneration, workload.LifeOfClaim(&c.ObjectMeta))
 		}

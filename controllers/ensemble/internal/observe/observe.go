@@ -27,6 +27,8 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 	}{
 		{"read the StatefulSets, records and superuser Secret", ob.observeObjects},
 		{"read the PVCs and the bootstrap state", ob.observeRecords},
+		{"compare the protections of retained PVCs", observeRetainedProtections},
+		{"check the store for earlier backups", ob.observeStoreCheck},
 		{"read the source of the migration", ob.observeMigration},
 		{"list the Pods", ob.observePods},
 		{"read the ConfigMaps in use", ob.ObserveConfigs},
@@ -145,14 +147,17 @@ func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) er
 	}
 	f.VolumeSpan, _ = facts.Retention(snap.Ensemble, snap.PVCs.Objects())
 	if snap.FormationRecord == nil {
-		f.Formation, f.FromBackup = plan.Missing, snap.Ensemble.Spec.Bootstrap.Restores()
+		f.Formation = plan.Missing
+	} else {
+		readFormationRecord(snap)
+	}
+	if f.Formation == plan.Missing || f.Formation == plan.Pending {
+		f.FromBackup = snap.Ensemble.Spec.Bootstrap.Restores()
 		remain, err := ob.pvcsMayHoldData(ctx, snap)
 		if err != nil {
 			return err
 		}
-		f.EarlierEnsemble = remain || snap.VoterSet != nil || snap.MembersRecord != nil || snap.DataGeneration > 0
-	} else {
-		readFormationRecord(snap)
+		f.EarlierEnsemble = remain || startedMembers(snap) || snap.MembersRecord != nil || snap.DataGeneration > 0
 	}
 	recordReadable := snap.FormationRecord != nil && snap.FormationRecordErr == nil
 	if !snap.Ensemble.Spec.Bootstrap.Restores() || recordReadable {

@@ -87,7 +87,14 @@ func (ob *Observer) findPVCs(ctx context.Context, snap *state.Snapshot) error {
 // mayBootstrap reports whether none of the objects of a bootstrapped ensemble exist yet. If any does, a deleted
 // record is recreated regardless of conflicting objects.
 func mayBootstrap(snap *state.Snapshot) bool {
-	return snap.FormationRecord == nil && snap.MembersRecord == nil && snap.VoterSet == nil
+	return (snap.FormationRecord == nil || snap.FormationIsPending()) && snap.MembersRecord == nil && !startedMembers(snap)
+}
+
+// startedMembers reports whether the voter StatefulSet may have created Pods. An ensemble that checks its store has
+// one without replicas, and checks again if its pending formation record is deleted.
+func startedMembers(snap *state.Snapshot) bool {
+	waits := snap.FormationIsPending() || (snap.FormationRecord == nil && snap.ChecksStore())
+	return snap.VoterSet != nil && (!waits || *snap.VoterSet.Spec.Replicas > 0)
 }
 
 // listPVCs lists the PVCs in the namespace. It bypasses the cache when the result decides whether to

@@ -47,7 +47,7 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 		return err
 	}
 	restoring := snap.Facts.Formation == plan.Closed && snap.Facts.FromBackup && snap.MembersRecord == nil
-	bootstrapping := snap.Facts.Formation == plan.Open || restoring
+	bootstrapping := snap.Facts.Formation == plan.Open || snap.Facts.Formation == plan.Pending || restoring
 	quorum.Forming = bootstrapping && !snap.AnyServes()
 	if !quorum.Enabled {
 		return nil

@@ -44,6 +44,8 @@ func readInitialVoters(snap *state.Snapshot) {
 		return
 	case formation == agentapi.FormationOpen:
 		f.Formation = plan.Open
+	case formation == agentapi.FormationPending:
+		f.Formation = plan.Pending
 	case formation != agentapi.FormationClosed:
 		markFormationUnreadable(snap, agentapi.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", formation, agentapi.FormationOpen, agentapi.FormationClosed))
 		return

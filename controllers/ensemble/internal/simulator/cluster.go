@@ -167,7 +167,9 @@ func (h *Cluster) Pods() map[string]*corev1.Pod {
 	h.ReadList(&list)
 	pods := map[string]*corev1.Pod{}
 	for i := range list.Items {
-		pods[list.Items[i].Name] = &list.Items[i]
+		if list.Items[i].Labels[v1alpha1.LabelArchiveOf] == "" { // not the Pod of a Job
+			pods[list.Items[i].Name] = &list.Items[i]
+		}
 	}
 	return pods
 }

@@ -27,6 +27,7 @@ type Invariants struct {
 	cluster *Cluster
 
 	FormationClosed bool                 // the formation record was closed
+	neverStarted    bool                 // the StatefulSets have had no replicas since the formation record was pending
 	leader          int64                // the last leader
 	Elections       int                  // number of leader changes
 	pvcs            map[string]types.UID // that exist
@@ -78,7 +79,7 @@ func (inv *Invariants) checkState() {
 		switch open := record.Data[agentapi.FormationStateKey] == string(agentapi.FormationOpen); {
 		case open && inv.FormationClosed:
 			inv.violated("the formation record was closed and is open again")
-		case !open:
+		case !open && record.Data[agentapi.FormationStateKey] != string(agentapi.FormationPending):
 			inv.FormationClosed = true
 		}
 	}
@@ -152,6 +153,18 @@ func (inv *Invariants) checkReplicas(set *appsv1ac.StatefulSetApplyConfiguration
 	e, committed, size, group := inv.spec(), inv.cluster.Servers.Membership(), *set.Spec.Replicas, plan.Voters
 	if *set.Name == workload.ObserversName("zk") {
 		group = plan.Observers
+	}
+	if record := inv.cluster.Servers.FormationRecord(inv.cluster.Context()); record != nil && record.Data[agentapi.FormationStateKey] == string(agentapi.FormationPending) {
+		if inv.neverStarted = true; size > 0 {
+			inv.violated("%s has %d replicas while the formation record is pending", *set.Name, size)
+		}
+		return nil
+	}
+	if inv.neverStarted { // the StatefulSet is as good as new
+		if size == 0 {
+			return nil
+		}
+		existed, inv.neverStarted = false, false
 	}
 	if inv.cluster.Servers.awaitsGeneration(inv.cluster.Context()) {
 		return nil // enterGeneration checks each new Pod

@@ -79,6 +79,9 @@ type Snapshot struct {
 	ForeignServers      []zkconfig.Server   // non-members in the committed membership
 	SessionCommitted    bool                // a write check succeeded although no leader can be queried
 
+	StoreCheck         StoreCheck
+	DroppedProtections []string // protections of retained PVCs that the spec lacks
+
 	Migration Migration
 	Admission Admission
 	DNS       DNSCheck

@@ -28,10 +28,16 @@ var Reasons = map[plan.Reason]reasonInfo{
 		if source := snap.Migration.Source; source != nil {
 			return "Starting a live migration from StatefulSet " + source.StatefulSet
 		}
+		if snap.FormationRecord == nil && snap.ChecksStore() {
+			return "Preparing a new ensemble; its store is checked for earlier backups first"
+		}
 		return "Bootstrapping a new ensemble on empty volumes"
 	}},
-	plan.RecordRestored: {Requeue: state.RequeueAfterStep, Message: fixedMessage("Recreating the formation record as closed: the ensemble existed before, so members with empty volumes must not vote")},
-	plan.ObjectsAdopted: {Requeue: state.RequeueAfterStep, Message: fixedMessage("Closing the formation record, which was restored without an owner: members with empty volumes must not vote")},
+	plan.CheckingStore:       {Requeue: state.RequeueWhileChanging, Message: checkingStoreMessage},
+	plan.EarlierBackupsFound: {Requeue: 2 * state.RequeueWhileChanging, Message: earlierBackupsMessage},
+	plan.ProtectionsMissing:  {Requeue: state.RequeueSteadyState, Message: protectionsMissingMessage},
+	plan.RecordRestored:      {Requeue: state.RequeueAfterStep, Message: fixedMessage("Recreating the formation record as closed: the ensemble existed before, so members with empty volumes must not vote")},
+	plan.ObjectsAdopted:      {Requeue: state.RequeueAfterStep, Message: fixedMessage("Closing the formation record, which was restored without an owner: members with empty volumes must not vote")},
 	plan.FormationCompleted: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if snap.Facts.FromBackup {
 			return "All voters have the restored data; accepting client connections"

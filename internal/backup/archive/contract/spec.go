@@ -16,7 +16,7 @@ const (
 // AnnotationAllowUnprotected lets a new ensemble restore the data of one with more protections, if it is "true".
 const AnnotationAllowUnprotected = "zkensemble.dev/allow-unprotected-restore"
 
-// Protected is the only part of the record that the archiver interprets.
+// Protected is the part of the record that a restore compares with the new ensemble.
 type Protected struct {
 	// Protections name the enabled TLS, authentication and network settings.
 	Protections []string `json:"protections,omitempty"`
@@ -27,15 +27,15 @@ func CheckProtections(record []byte, lacks []string, ensemble string) error {
 	if len(record) == 0 || len(lacks) == 0 {
 		return nil
 	}
-	var source Protected
+	var source storedRecord
 	if err := json.Unmarshal(record, &source); err != nil {
 		return fmt.Errorf("the stored spec cannot be read: %w. %s", err, UnprotectedHelp(ensemble))
 	}
-	dropped := slices.DeleteFunc(source.Protections, func(p string) bool { return !slices.Contains(lacks, p) })
+	dropped := slices.DeleteFunc(source.effective(), func(p string) bool { return !slices.Contains(lacks, p) })
 	if len(dropped) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the data was protected by %s, which %s lacks. Restore into a new ensemble with these settings; kubectl zk restore creates one from the stored spec. %s",
+	return fmt.Errorf("the data was protected by %s, which %s lacks. Add these settings to its spec, or let kubectl zk restore create an ensemble from the stored spec. %s",
 		strings.Join(dropped, ", "), ensemble, UnprotectedHelp(ensemble))
 }
 
