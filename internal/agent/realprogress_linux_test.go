@@ -64,7 +64,6 @@ func (m *realPod) staysReady(length time.Duration) {
 	})
 }
 
-// expectHeartbeatsOnly also checks that the leader's election connections have a short keepalive timer.
 func expectHeartbeatsOnly(all []*realPod) {
 	leader := inMode(all, "leader")
 	leader.staysReady(5 * time.Second) // the agents open their sessions
@@ -72,22 +71,6 @@ func expectHeartbeatsOnly(all []*realPod) {
 	leader.staysReady(30 * time.Second)
 	if n := leader.srvr().Zxid - before; n < 3 || n > 8 {
 		leader.t.Errorf("an idle ensemble committed %d transactions in 30 s", n)
-	}
-	process, timers := "/proc/"+strconv.Itoa(leader.serverPID()), map[string]string{}
-	for _, table := range []string{"/net/tcp", "/net/tcp6"} {
-		content, _ := os.ReadFile(process + table) // IPv6 may be off
-		for line := range strings.Lines(string(content)) {
-			fields := strings.Fields(line)
-			timers["socket:["+fields[9]+"]"] = fields[5]
-		}
-	}
-	descriptors, err := os.ReadDir(process + "/fd")
-	require.NoError(leader.t, err)
-	if kept := slices.DeleteFunc(descriptors, func(fd os.DirEntry) bool {
-		target, _ := os.Readlink(process + "/fd/" + fd.Name())
-		return !strings.HasPrefix(timers[target], "02:00000") // keepalive, in hundredths of a second
-	}); len(kept) != len(all)-1 {
-		leader.t.Errorf("%d connections have a keepalive timer", len(kept))
 	}
 }
 

@@ -26,7 +26,7 @@ final class ElectionConnections implements Runnable {
 
     private final QuorumPeer peer;
     private final Set<Object> configured = Collections.newSetFromMap(new WeakHashMap<>());
-    private boolean keepAliveSupported = true;
+    private String lastError;
     private int electionSeconds;
     private int allowedSeconds = MIN_ELECTION_SECONDS;
 
@@ -71,32 +71,46 @@ final class ElectionConnections implements Runnable {
 
     /** ZooKeeper's tcpKeepAlive would use the kernel's default of two hours. */
     private void enableKeepAlive(QuorumCnxManager connections) {
-        if (!keepAliveSupported) {
-            return;
-        }
         try {
             for (Object sender : ((Map<?, ?>) field(connections, "senderWorkerMap")).values()) {
                 if (configured.add(sender)) {
-                    Object socket = field(sender, "sock");
-                    enableKeepAlive((Socket) (socket instanceof UnifiedSocket ? field(socket, "prependableSocket") : socket));
+                    enableKeepAlive((Socket) field(sender, "sock"));
                 }
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
-            keepAliveSupported = false;
-            LOG.warn("The election connections have no TCP keepalive: {}", e.toString());
+            warn(e);
         }
     }
 
-    private static void enableKeepAlive(Socket socket) throws ReflectiveOperationException {
+    /** A failure affects only this connection. */
+    private void enableKeepAlive(Socket connection) {
         try {
+            Socket socket = unwrap(connection);
             setOption(socket, "TCP_KEEPIDLE", 10);
             setOption(socket, "TCP_KEEPINTERVAL", 5);
             setOption(socket, "TCP_KEEPCOUNT", 3);
             socket.setKeepAlive(true);
-        } catch (IOException | InvocationTargetException e) {
-            if (!socket.isClosed()) {
-                LOG.warn("An election connection has no TCP keepalive", e);
+        } catch (IOException | ReflectiveOperationException | RuntimeException e) {
+            if (!connection.isClosed()) {
+                warn(e instanceof InvocationTargetException ? e.getCause() : e);
             }
+        }
+    }
+
+    /** A server with quorum TLS accepts connections as UnifiedSockets, which do not forward setOption. */
+    private static Socket unwrap(Socket socket) throws IOException, ReflectiveOperationException {
+        if (!(socket instanceof UnifiedSocket)) {
+            return socket;
+        }
+        UnifiedSocket unified = (UnifiedSocket) socket;
+        return unified.isSecureSocket() ? unified.getSslSocket() : (Socket) field(unified, "prependableSocket");
+    }
+
+    /** A JVM that lacks the options fails alike for every connection, so a repeated error is logged once. */
+    private void warn(Throwable cause) {
+        if (!cause.toString().equals(lastError)) {
+            lastError = cause.toString();
+            LOG.warn("An election connection has no TCP keepalive: {}", lastError);
         }
     }
 
