@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Measures what trees of 200,000 and 2 million znodes cost, with three real agents and servers on
 # loopback; e2e/bench/sizing says how. It needs 6 GiB of memory, and prints the table of
-# docs/operations/sizing.md. With -rolls, -collectors or -operations, it prints one of docs/benchmarks.md.
+# docs/operations/sizing.md. With -rolls, -collectors, -quorum-tls or -operations, it prints one of docs/benchmarks.md.
 #
-#   hack/lib/sizing.sh [-znodes N,N] [-data BYTES] [-writes N] [-rolls N] [-collectors N] [-operations]
+#   hack/lib/sizing.sh [-znodes N,N] [-data BYTES] [-writes N] [-rolls N] [-collectors N] [-quorum-tls N] [-operations]
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 

@@ -44,6 +44,7 @@ func newEnsemble(o *options, folder string, heapMiB int, agentFlag string) (*ens
 	}
 	return e, errors.Join(
 		e.mount("server", jvm.Script("echo $$ >"+pidFile)),
+		e.mountQuorumKey(),
 		e.mount("superuser/"+agentapi.Digest, agentapi.SuperuserDigest(e.password)),
 		e.mount("formation/"+agentapi.FormationStateKey, string(agentapi.FormationClosed)),
 		e.mount("formation/"+agentapi.FormationServersKey, zkserver.ServerList(e.members...)),

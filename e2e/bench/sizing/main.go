@@ -25,6 +25,7 @@ type options struct {
 	sizes                string
 	dataBytes, writes    int
 	rolls, collectors    int
+	quorumTLS            int
 	operations           bool
 	jvmFlags             []string
 }
@@ -42,6 +43,7 @@ func main() {
 	flag.IntVar(&o.writes, "writes", 20_000, "`number` of transactions in the log that a restarted server replays")
 	flag.IntVar(&o.rolls, "rolls", 0, "measure only leader changes with Go and Java clients, in this `number` of updates with and without the launcher")
 	flag.IntVar(&o.collectors, "collectors", 0, "compare only garbage collectors and initial heaps, in this `number` of rounds")
+	flag.IntVar(&o.quorumTLS, "quorum-tls", 0, "compare only writes with and without quorum TLS, in this `number` of rounds")
 	flag.BoolVar(&o.operations, "operations", false, "measure the time and memory of each operation instead, while clients write")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM) //nolint:forbidigo // The root of all contexts.
@@ -55,6 +57,9 @@ func main() {
 func run(ctx context.Context, out io.Writer, o *options) error {
 	if o.collectors > 0 {
 		return compareCollectors(ctx, out, o)
+	}
+	if o.quorumTLS > 0 {
+		return compareQuorumTLS(ctx, out, o)
 	}
 	var sizes []int
 	for text := range strings.SplitSeq(o.sizes, ",") {

@@ -65,7 +65,7 @@ func (m *member) start(ctx context.Context) (err error) {
 		"--data-dir=" + m.DataDir(), "--state-dir=" + state, "--tls-dir=" + state, "--server=" + mount("server"),
 		"--config-dir=" + mount(m.configMount()), "--members-dir=" + mount("members"), "--formation-dir=" + mount("formation"), "--superuser-dir=" + mount("superuser"),
 		"--client-addr=" + m.Addr, "--listen=" + m.addr(agentapi.AgentPort), "--metrics-listen=" + m.addr(agentapi.MetricsPort),
-		"--backup-listen=" + m.addr(agentapi.BackupPort),
+		"--backup-listen=" + m.addr(agentapi.BackupPort), "--staged-tls-dir=" + mount("tls"),
 	}
 	agent := zkserver.AgentCommand(ctx, line,
 		fmt.Sprintf("%s=zk-%d", agentapi.EnvPodName, m.ordinal), fmt.Sprintf("%s=%d-%d", agentapi.EnvPodUID, m.ordinal, m.starts), agentapi.EnvPodIP+"="+m.Host)
