@@ -151,7 +151,6 @@ var _ = Describe("An ensemble created with required TLS and authentication", Ord
 
 // requireAll requires TLS and client authentication.
 func requireAll(s *v1alpha1.ZooKeeperEnsembleSpec) {
-	QuorumTLS(v1alpha1.QuorumTLSRequired)(s)
 	offerTLS(s)
 	s.TLS.Client.Mode, s.ServerLines = v1alpha1.ClientTLSRequired, ""
 	if s.Authentication.RequireAnyOf == nil {

@@ -198,7 +198,7 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 
 	It("is encrypted for an ensemble with TLS, and can be restored only with the private key", Label("archive-encryption"), func(ctx SpecContext) {
 		key := got(age.GenerateX25519Identity())
-		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), offerTLS, ArchivedTo(s3.bucket))
+		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), offerTLS, ArchivedTo(s3.bucket))
 		secret.spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient(key.Recipient().String())}, IdentitySecret: "age"}
 		company := got(certs.New("company"))
 		s3.createSecrets(ctx, secret)
@@ -235,7 +235,7 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 	}, NodeTimeout(12*time.Minute))
 
 	It("exports an earlier state, and restores an ensemble with its stored spec", Label("stored-spec"), func(ctx SpecContext) {
-		lost := Unwatched(NewNamespace(ctx, "lost"), "lost", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), ArchivedTo(s3.bucket))
+		lost := Unwatched(NewNamespace(ctx, "lost"), "lost", Replicas(1), ArchivedTo(s3.bucket))
 		s3.createSecrets(ctx, lost)
 		must(errors.Join(lost.Create(ctx), lost.startIdleProbe(ctx)))
 		lost.AwaitReady(ctx)

@@ -78,7 +78,7 @@ func (t *stallTrial) target() hostedMember {
 }
 
 func (t *stallTrial) setUp(ctx context.Context) (err error) {
-	if err := t.prepare(ctx, chaos.Shape{Voters: 3, Observers: 1}); err != nil {
+	if err := t.prepare(ctx, chaos.Shape{Voters: 3, Observers: 1, TLS: true}); err != nil {
 		return err
 	}
 	if err := t.replacePods(ctx); err != nil {

@@ -205,9 +205,7 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 func shaped(shape chaos.Shape) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.Replicas, s.Observers.Replicas = shape.Voters, shape.Observers
-		if shape.TLS {
-			QuorumTLS(v1alpha1.QuorumTLSRequired)(s)
-		} else if s.TLS.Quorum != nil {
+		if defaultQuorumTLS(s); !shape.TLS {
 			QuorumTLS(v1alpha1.QuorumTLSDisabled)(s)
 		}
 	}

@@ -150,9 +150,17 @@ func (m *liveMigration) rollBack(ctx context.Context) time.Duration {
 
 func (m *liveMigration) complete(ctx context.Context) {
 	GinkgoHelper()
-	m.follow(ctx, m.proceed(ctx, "is complete"), "Next steps:")
-	m.AwaitReady(ctx)
+	output := m.proceed(ctx, "is complete")
+	m.awaitQuorumTLS(ctx)
+	m.follow(ctx, output, "Next steps:")
 	m.expectNoLoss(ctx, m.memberAddresses()...)
+}
+
+// awaitQuorumTLS waits for the rolling updates that follow a live migration.
+func (e *Ensemble) awaitQuorumTLS(ctx context.Context) {
+	GinkgoHelper()
+	Await(ctx, threeRolls, "the members require quorum TLS", func(ctx context.Context) error { return e.hasTLSStage(ctx, "Only") })
+	e.AwaitReady(ctx)
 }
 
 // This spec returns to the source, whose servers have no replay protection.
@@ -209,7 +217,7 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 		m := startMigrationWithHostNames(ctx, staticBitnami)
 		kills := m.killAfterEachStep(ctx, "--run")
 		Expect(m.printed).To(And(ContainSubstring("DNS resolves host aliases"), Not(ContainSubstring("were not tried"))))
-		m.AwaitReady(ctx)
+		m.awaitQuorumTLS(ctx)
 		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
 		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)
 		AddReportEntry("kills", kills, ReportEntryVisibilityAlways)

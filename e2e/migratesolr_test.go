@@ -29,6 +29,7 @@ var _ = Describe("Solr on the host names of a ZookeeperCluster", Serial, Label("
 
 		By("migrating with one command, which asks twice")
 		got(m.shell(ctx, `printf 'yes\nyes\n' | `+m.command()+" --run --enforce-acls"))
+		m.awaitQuorumTLS(ctx)
 		pods := m.pods(ctx)
 		m.kubectlWith(ctx, "", "", "wait", resource, "--for=condition=PodsReady", "--timeout=3m")
 		Expect(m.kubectlWith(ctx, "", "", "get", "pods", "-l", "kind=ZookeeperMember", "-o", "name")).NotTo(ContainSubstring("old-"))

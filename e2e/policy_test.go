@@ -77,7 +77,7 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 
 		company := zk.createCA(ctx)
 		must(zk.storeCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
-		must(zk.Change(ctx, requireAll, QuorumTLS(v1alpha1.QuorumTLSDisabled)))
+		must(zk.Change(ctx, requireAll))
 		zk.AwaitHealthy(ctx, 2*rollTimeout)
 		reaches(clientLabel, "2281 7000")
 		reaches(memberLabel, "2281 2888 3888 7000 8079")

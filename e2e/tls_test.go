@@ -9,6 +9,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
@@ -28,14 +30,16 @@ const threeRolls = 3 * rollTimeout
 
 var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
 	// Without a NetworkPolicy, only TLS protects the quorum ports.
-	zk := Running("encrypted", func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.Policy = v1alpha1.NetworkPolicyDisabled })
+	zk := Running("encrypted", QuorumTLS(v1alpha1.QuorumTLSDisabled), func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Network.Policy = v1alpha1.NetworkPolicyDisabled
+	})
 
 	It("is enabled in three rolling updates and rejects unknown servers", Label("quorum-tls", "tls"), gate, func(ctx SpecContext) {
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(Equal(strings.Contains(attempt.What, "key")), "before, %s: %s", attempt.What, attempt.Answer)
 		}
 		Expect(zk.rogueCopies(ctx)).To(BeTrue(), "an unlisted server receives the data without TLS")
-		planned := zk.plan(ctx, pluginFolder(), QuorumTLS(v1alpha1.QuorumTLSRequired)).members("RestartMember")
+		planned := zk.plan(ctx, pluginFolder(), defaultQuorumTLS).members("RestartMember")
 		from := time.Now()
 		zk.enableQuorumTLS(ctx)
 		zk.expectRolls(from, 3)
@@ -63,7 +67,7 @@ var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
 				return zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, zk.Name+"-tls-staged", metav1.DeleteOptions{})
 			},
 			func() error {
-				return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum.SecretName = certificateSecret })
+				return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = &v1alpha1.QuorumTLS{SecretName: certificateSecret} })
 			},
 		} {
 			must(replace())
@@ -106,7 +110,34 @@ var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
 		zk.awaitTLSStage(ctx, "")
 		zk.expectRolls(from, 3)
 	}, NodeTimeout(3*threeRolls))
+
+	It("changes with one restart of each member below three voters", Label("quorum-tls", "tls"), func(ctx SpecContext) {
+		small := Unwatched(NewNamespace(ctx, "small"), "small", Replicas(2), func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Observers.Replicas = 1 })
+		must(small.Create(ctx))
+		small.AwaitReady(ctx)
+		for _, mode := range []v1alpha1.QuorumTLSMode{v1alpha1.QuorumTLSDisabled, v1alpha1.QuorumTLSRequired} {
+			seen := map[types.UID]bool{}
+			for _, pod := range small.pods(ctx) {
+				seen[pod.UID] = true
+			}
+			members := len(seen)
+			must(small.Change(ctx, QuorumTLS(mode)))
+			Await(ctx, rollTimeout, "the mode is "+string(mode), func(ctx context.Context) error {
+				var pods corev1.PodList
+				err := small.list(ctx, &pods)
+				for _, pod := range pods.Items {
+					seen[pod.UID] = true
+				}
+				return errors.Join(err, small.hasTLSStage(ctx, map[v1alpha1.QuorumTLSMode]string{v1alpha1.QuorumTLSRequired: "Only"}[mode]),
+					small.says(ctx, v1alpha1.ConditionReady, "True"))
+			})
+			Expect(seen).To(HaveLen(2*members), "the Pods before and after the change")
+		}
+	}, NodeTimeout(threeRolls))
 })
+
+// defaultQuorumTLS omits spec.tls.quorum.
+func defaultQuorumTLS(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = nil }
 
 // QuorumTLS sets spec.tls.quorum.mode.
 func QuorumTLS(mode v1alpha1.QuorumTLSMode) Change {
@@ -133,24 +164,27 @@ kill -9 $!`
 	return strings.Contains(output, "broadcast")
 }
 
-// enableQuorumTLS requires quorum TLS and waits for it.
+// enableQuorumTLS returns to the default, and waits for TLS.
 func (e *Ensemble) enableQuorumTLS(ctx context.Context) {
 	GinkgoHelper()
-	must(e.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSRequired)))
+	must(e.Change(ctx, defaultQuorumTLS))
 	e.awaitTLSStage(ctx, "Only")
 }
 
 // awaitTLSStage waits until all members are at a quorum TLS stage and the ensemble is healthy.
 func (e *Ensemble) awaitTLSStage(ctx context.Context, stage string) {
 	GinkgoHelper()
-	Await(ctx, threeRolls, fmt.Sprintf("the quorum TLS stage is %q", stage), func(ctx context.Context) error {
-		live, err := e.Get(ctx)
-		if err == nil && live.Status.TLS.Quorum != stage {
-			err = fmt.Errorf("the status says %q: %s", live.Status.TLS.Quorum, live.Status.Activity)
-		}
-		return err
-	})
+	Await(ctx, threeRolls, fmt.Sprintf("the quorum TLS stage is %q", stage), func(ctx context.Context) error { return e.hasTLSStage(ctx, stage) })
 	e.AwaitHealthy(ctx, healTimeout)
+}
+
+// hasTLSStage returns nil if the status has a quorum TLS stage.
+func (e *Ensemble) hasTLSStage(ctx context.Context, stage string) error {
+	live, err := e.Get(ctx)
+	if err == nil && live.Status.TLS.Quorum != stage {
+		err = fmt.Errorf("the status says %q: %s", live.Status.TLS.Quorum, live.Status.Activity)
+	}
+	return err
 }
 
 // expectRolls checks the number of replacements per member and of leader changes since from, and that writes continued.

@@ -4,7 +4,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // TLS configures encryption between members and for client connections.
 type TLS struct {
-	// quorum configures mutual TLS between members, on the quorum and election ports.
+	// quorum configures mutual TLS between members, on the quorum and election ports. It is
+	// enabled by default, with a key that the operator generates.
 	// +optional
 	Quorum *QuorumTLS `json:"quorum,omitempty"`
 
@@ -24,9 +25,10 @@ func (t TLS) QuorumMode() QuorumTLSMode {
 
 // QuorumTLS configures mutual TLS between members, on the quorum and election ports.
 type QuorumTLS struct {
-	// mode is Required for TLS only, or Disabled for plaintext. Changing it takes three
-	// rolling updates, so that members can communicate throughout the transition.
-	// +required
+	// mode is Required for TLS only, or Disabled for plaintext. Defaults to Required. Changing it
+	// takes three rolling updates, or one outage with fewer than three voters. During a live
+	// migration, the members use plaintext until the migration is complete.
+	// +optional
 	Mode QuorumTLSMode `json:"mode,omitempty"`
 
 	// secretName is the name of a Secret with the certificate and key shared by all members,

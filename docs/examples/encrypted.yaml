@@ -1,4 +1,4 @@
-# TLS among the servers, and for clients at port 2281 with a certificate of cert-manager.
+# TLS for clients at port 2281 with a certificate of cert-manager.
 # Clients without TLS still use port 2181. It needs cert-manager, and an Issuer, here "company", in the namespace.
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -22,8 +22,6 @@ spec:
   version: 3.9.7
   replicas: 3
   tls:
-    quorum:
-      mode: Required
     client:
       mode: Optional
       secretName: zk-certificate

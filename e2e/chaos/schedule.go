@@ -125,7 +125,7 @@ func Schedule(seed uint64, cases, ensembles int) []Round {
 	operations, clusterWide := cycle(random, mix), cycle(random, scopes)
 	faults := map[bool]func() Fault{false: cycle(random, memberFaults), true: cycle(random, clusterFaults)}
 	var rounds []Round
-	shape, drawn := Shape{Voters: 3}, 0
+	shape, drawn := Shape{Voters: 3, TLS: true}, 0
 	for drawn < cases {
 		for _, operation := range operations() {
 			if drawn == cases {

@@ -37,9 +37,9 @@ func TestEveryFaultAndOperationOccursIn100Cases(t *testing.T) {
 	for ensembles := 1; ensembles <= 4; ensembles++ {
 		for seed := range uint64(300) {
 			faults := slices.Concat(memberFaults, clusterFaults)
-			operations := []Operation{Backup, AddObserver, RemoveObserver, ScaleUp, ScaleDown, RollingUpdate, EnableTLS}
+			operations := []Operation{Backup, AddObserver, RemoveObserver, ScaleUp, ScaleDown, RollingUpdate, DisableTLS}
 			if ensembles <= 2 { // with more, each ensemble changes TLS only once
-				operations = append(operations, DisableTLS)
+				operations = append(operations, EnableTLS)
 			}
 			for _, round := range Schedule(seed, 100, ensembles) {
 				operations = slices.DeleteFunc(operations, func(o Operation) bool { return o == round.Operation })
@@ -56,7 +56,7 @@ func TestEveryFaultAndOperationOccursIn100Cases(t *testing.T) {
 
 func TestRoundsAreConsistent(t *testing.T) {
 	for seed := range uint64(100) {
-		shape := Shape{Voters: 3}
+		shape := Shape{Voters: 3, TLS: true}
 		for _, round := range Schedule(seed, 200, 2) {
 			changes := round.Operation != Backup && round.Operation != RollingUpdate
 			if round.Before != shape || (round.Before != round.After) != changes {

@@ -97,7 +97,7 @@ func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 	revision := name + "-5d8f9c7b6"
 	e.Status = v1alpha1.ZooKeeperEnsembleStatus{
 		ObservedGeneration: e.Generation, Activity: "As specified: 3 of 3 voters serve, 2 needed", Replicas: 3, ReadyReplicas: 3, UpdatedReplicas: 3,
-		ReadyVoters: "3/3", UpdateRevision: revision, Version: "3.9.7", Leader: name + "-2",
+		ReadyVoters: "3/3", UpdateRevision: revision, Version: "3.9.7", Leader: name + "-2", TLS: v1alpha1.TLSStatus{Quorum: "Only"},
 	}
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionFaultTolerant} {
 		e.Status.Conditions = append(e.Status.Conditions, metav1.Condition{
@@ -124,7 +124,7 @@ func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 		d.must(d.Status().Update(d.Context(), running))
 	}
 	d.must(d.Status().Patch(d.Context(), e, client.MergeFrom(created)))
-	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent"})
+	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent", QuorumTLS: workload.WantedQuorumTLS(e)})
 	d.must(err)
 	d.must(d.Apply(d.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	set := &appsv1.StatefulSet{}

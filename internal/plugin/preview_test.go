@@ -34,7 +34,8 @@ func TestPlan_OtherOperatorVersion(t *testing.T) {
 // status.life is in the Pod template but not in the spec. It must not look like another operator version.
 func TestPlan_LaterDataGeneration(t *testing.T) {
 	d := newFixture(t)
-	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7})
+	e := d.createEnsemble("zk")
+	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent", QuorumTLS: workload.WantedQuorumTLS(e), Life: 7})
 	d.must(err)
 	d.must(d.Apply(t.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	got := d.run("", "plan -f testdata/plan-nothing.yaml --exit-code")
@@ -58,7 +59,7 @@ func TestPlan_Migration(t *testing.T) {
 		"cutover blocked": {follows, 2, "Cutover", roll, "(restart zk.*){3}Then: CutoverBlocked"},
 		"rollback":        {votes, 3, "Rollback", "", "return the votes.*Then: RolledBack"},
 		"update waits":    {votes, 3, "Cutover", roll, "Then: SourceRunning"},
-		"source deleted":  {votes, 0, "Cutover", roll, "complete the migration.*(restart zk.*){3}matches the spec"},
+		"source deleted":  {votes, 0, "Cutover", roll, "complete the migration.*(restart zk.*){9}matches the spec"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, labels := newFixture(t), map[string]string{"app": "old"}

@@ -8,8 +8,11 @@ import (
 
 // Encryption is the input that determines the quorum TLS mode of the next Pod template.
 //
-// The mode changes one step at a time. Every usable template is at most one step from every existing Pod, so all members
-// can connect during a change, even if it is reverted or Pods are lost.
+// With three or more voters, the mode changes one step at a time. Every usable template is at most one step from every
+// existing Pod, so all members can connect during a change, even if it is reverted or Pods are lost.
+//
+// A smaller ensemble loses its quorum whenever a voter restarts, so it changes in one update. The first restart leaves the
+// other members [Member.CutOff], and they are replaced during the same outage.
 type Encryption struct {
 	// Wanted is the mode in the spec.
 	Wanted zkconfig.QuorumTLS
@@ -17,6 +20,8 @@ type Encryption struct {
 	Pods, Serving [zkconfig.QuorumOnly + 1]int
 	// Templates is true for each mode that the newest template of a StatefulSet has.
 	Templates [zkconfig.QuorumOnly + 1]bool
+	// Direct skips the intermediate modes. See [SkipsTLSStages].
+	Direct bool
 	// Forming says that the ensemble has never served.
 	Forming bool
 	// Settled is true if every member serves with the newest template, recreated Pods get that template too, and the next step
@@ -24,12 +29,15 @@ type Encryption struct {
 	Settled bool
 }
 
+// SkipsTLSStages reports whether an ensemble with at most this many voters changes its quorum TLS mode in one update.
+func SkipsTLSStages(voters int) bool { return zkconfig.Majority(voters) >= voters }
+
 // Next returns the quorum TLS mode of the next template.
 func (e *Encryption) Next() zkconfig.QuorumTLS {
 	least, most, exist := e.spanOfPods()
 	switch {
-	case e.Forming, !exist && !slices.Contains(e.Templates[:], true):
-		return e.Wanted // there is no quorum to lose, or no Pod or template to be compatible with
+	case e.Forming, e.Direct, !exist && !slices.Contains(e.Templates[:], true):
+		return e.Wanted // there is no quorum to keep, or no Pod or template to be compatible with
 	case !exist:
 		return e.Least()
 	case !least.Understands(most):
@@ -44,7 +52,8 @@ func (e *Encryption) Next() zkconfig.QuorumTLS {
 	case e.Wanted < least:
 		next--
 	}
-	if e.Settled || e.Templates[next] {
+	// Accepting TLS depends on no other member, so it joins any update that is under way, such as that of the agent.
+	if e.Settled || e.Templates[next] || least == zkconfig.QuorumPlain {
 		return next
 	}
 	return least

@@ -206,3 +206,15 @@ func TestQuorumTLS_IncompatibleModesResolveToMajority(t *testing.T) {
 		}
 	}
 }
+
+// An operator upgrade changes the template anyway, whatever the members' health.
+func TestQuorumTLS_OnlyFirstStepNeedsNoSettledMembers(t *testing.T) {
+	t.Parallel()
+	for at, want := range []zkconfig.QuorumTLS{zkconfig.QuorumAccept, zkconfig.QuorumAccept, zkconfig.QuorumSpeak} {
+		e := Encryption{Wanted: zkconfig.QuorumOnly}
+		e.Pods[at], e.Templates[at] = 3, true
+		if got := e.Next(); got != want {
+			t.Errorf("%+v: %s, want %s", e, got, want)
+		}
+	}
+}

@@ -157,6 +157,9 @@ type Member struct {
 	// ShutOut says that the server never served in this Pod, although it ran beside a serving quorum
 	// for long enough to join it.
 	ShutOut bool
+	// CutOff says that the member's quorum TLS mode lets it connect neither to a majority of the voters nor to a Pod
+	// of the newest revision. It cannot serve again before it is replaced.
+	CutOff bool
 	// Progress says whether the server completes its work.
 	Progress Progress
 }
@@ -184,6 +187,9 @@ type Update struct {
 	Canary int
 	// Approved says that a person approved of this very revision.
 	Approved bool
+	// CutsOff says that a member with the newest revision could not connect to a voter with an older one, so that
+	// none can be a canary.
+	CutsOff bool
 	// Handover is spec.update.leaderHandover: the leader hands over before it is
 	// restarted.
 	Handover bool

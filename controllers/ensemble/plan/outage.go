@@ -53,7 +53,7 @@ func (o *Observation) stuckVotersFirst(m *Member) bool {
 // an outage. It waits until every member that has the newest revision serves.
 func stuckBesideQuorum(o *Observation) (Decision, bool) {
 	next := o.nextStuck(o.Wanted)
-	if next == nil || o.Update.Settling || o.count(func(m *Member) bool {
+	if next == nil || o.Update.Settling && !next.CutOff || o.count(func(m *Member) bool {
 		tries := m.Revision != Outdated && !serves(m) && !m.NeedsRepair()
 		return (m.Group == Voters || next.Group == Observers) && o.Wanted(m) && (m.Pod != Present || m.Health == Unknown || tries)
 	}) > 0 {
@@ -64,13 +64,14 @@ func stuckBesideQuorum(o *Observation) (Decision, bool) {
 
 // nextStuck returns the stuck member that gets the newest revision next, or nil. A revision that never
 // served is replaced first, and even while updates are held back, so that reverting the spec always works.
+// The same applies to a member that is cut off, so that a pause cannot prolong the outage of a change of quorum TLS.
 func (o *Observation) nextStuck(selected func(*Member) bool) *Member {
 	due := func(m *Member) bool {
 		h := &o.Groups[m.Group].Hold
 		return m.isStuckAndOutdated() && selected(m) && !m.Kept && !h.Changes && !h.Lags && !o.deletesLastData(m) &&
 			!o.Update.WrongVersion && !o.Update.Uncertified && !o.keepsProtectedRevision(m) && !o.mayLoseGoodData(m)
 	}
-	if m := o.highest(func(m *Member) bool { return due(m) && m.neverWorked() }); m != nil || o.withheld() {
+	if m := o.highest(func(m *Member) bool { return due(m) && (m.neverWorked() || m.CutOff) }); m != nil || o.withheld() {
 		return m
 	}
 	return o.highest(due)

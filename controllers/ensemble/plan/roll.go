@@ -66,9 +66,9 @@ func (o *Observation) previousMayRun(m *Member) bool {
 }
 
 // withheldFrom reports whether a pause or a missing approval applies to a member that is down. It does not if the Pod's
-// revision never served, because the newest revision may be the revert.
+// revision never served, because the newest revision may be the revert, or if the member is cut off.
 func (o *Observation) withheldFrom(m *Member) bool {
-	return o.withheld() && !m.neverWorked() && !o.previousRevisionFails(m)
+	return o.withheld() && !m.neverWorked() && !m.CutOff && !o.previousRevisionFails(m)
 }
 
 // previousRevisionFails reports whether the previous revision may have caused the quorum loss: this member is in a crash loop, and no
@@ -238,7 +238,7 @@ func (o *Observation) holdsBack(next *Member) (Decision, bool) {
 // needsApproval reports whether a member is not one of the canaries of an unapproved update.
 func (o *Observation) needsApproval(next *Member) bool {
 	u := &o.Update
-	return u.Canary > 0 && !u.Approved && (o.updated() >= u.Canary || next.Health == Leading)
+	return u.Canary > 0 && !u.Approved && (o.updated() >= u.Canary || next.Health == Leading || u.CutsOff)
 }
 
 // observersMissing reports whether a desired observer does not serve or is terminating.

@@ -103,8 +103,8 @@ func CheckMigration(in Input, source *Source) error {
 	if e.Spec.Observers.Replicas > 0 {
 		found = append(found, field.Forbidden(spec.Child("observers"), later))
 	}
-	if WantedQuorumTLS(e) != zkconfig.QuorumPlain || WantsClientTLS(e) {
-		found = append(found, field.Forbidden(spec.Child("tls"), later))
+	if WantsClientTLS(e) {
+		found = append(found, field.Forbidden(spec.Child("tls", "client"), later))
 	}
 	if e.Spec.Backup != nil {
 		found = append(found, field.Forbidden(spec.Child("backup"), later))

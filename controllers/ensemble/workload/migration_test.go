@@ -58,13 +58,12 @@ func TestSpecifiedSource(t *testing.T) {
 func TestCheckMigration(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*Input){
-		"":               func(*Input) {},
-		"clusterDomain":  func(in *Input) { in.ClusterDomain = "example.org" },
-		"spec.replicas":  func(in *Input) { in.Ensemble.Spec.Replicas = 2 },
-		"spec.observers": func(in *Input) { in.Ensemble.Spec.Observers.Replicas = 1 },
-		"spec.tls":       func(in *Input) { in.Ensemble.Spec.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired} },
-		"spec.tls:":      func(in *Input) { in.Ensemble.Spec.TLS.Client = &v1alpha1.ClientTLS{Mode: "Optional", SecretName: "a"} },
-		"spec.backup":    func(in *Input) { in.Ensemble.Spec.Backup = &v1alpha1.Backup{} },
+		"":                func(in *Input) { in.Ensemble.Spec.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired} },
+		"clusterDomain":   func(in *Input) { in.ClusterDomain = "example.org" },
+		"spec.replicas":   func(in *Input) { in.Ensemble.Spec.Replicas = 2 },
+		"spec.observers":  func(in *Input) { in.Ensemble.Spec.Observers.Replicas = 1 },
+		"spec.tls.client": func(in *Input) { in.Ensemble.Spec.TLS.Client = &v1alpha1.ClientTLS{Mode: "Optional", SecretName: "a"} },
+		"spec.backup":     func(in *Input) { in.Ensemble.Spec.Backup = &v1alpha1.Backup{} },
 	} {
 		in := Input{Ensemble: migratingEnsemble(firstSourceServer)}
 		source, _ := SpecifiedSource(in.Ensemble)

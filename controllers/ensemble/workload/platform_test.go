@@ -163,8 +163,13 @@ func TestTheNetworkPolicyAdmitsAmbientTraffic(t *testing.T) {
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-		if warned := strings.Contains(fmt.Sprint(workload.ConfigOf(in.Ensemble).Warnings()), "ambient mode"); warned != (c.want != nil) {
-			t.Errorf("%s: the warning about the quorum ports is %t", name, warned)
+		warns := func() bool {
+			return strings.Contains(fmt.Sprint(workload.ConfigOf(in.Ensemble).Warnings()), "ambient mode")
+		}
+		byDefault := warns()
+		in.Ensemble.Spec.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSDisabled}
+		if byDefault || warns() != (c.want != nil) {
+			t.Errorf("%s: the warning about the quorum ports is %t by default, and %t without quorum TLS", name, byDefault, warns())
 		}
 	}
 }

@@ -24,9 +24,9 @@ const (
 	tlsVolume       = "tls"
 )
 
-// WantedQuorumTLS returns the quorum TLS stage that the spec requests.
+// WantedQuorumTLS returns the quorum TLS stage that the spec requests. It applies once a live migration is complete.
 func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
-	if quorum := e.Spec.TLS.Quorum; quorum != nil && quorum.Mode == v1alpha1.QuorumTLSRequired {
+	if e.Spec.TLS.QuorumMode() == v1alpha1.QuorumTLSRequired {
 		return zkconfig.QuorumOnly
 	}
 	return zkconfig.QuorumPlain
@@ -34,7 +34,7 @@ func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
 
 // QuorumSecretName returns the name of the user's quorum key Secret, or "" if the operator generates the key.
 func QuorumSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
-	if WantedQuorumTLS(e) == zkconfig.QuorumPlain {
+	if e.Spec.TLS.Quorum == nil || WantedQuorumTLS(e) == zkconfig.QuorumPlain {
 		return ""
 	}
 	return e.Spec.TLS.Quorum.SecretName

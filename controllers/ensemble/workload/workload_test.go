@@ -15,7 +15,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // input returns the smallest input, its spec changed by the given functions.
@@ -34,6 +33,7 @@ func input(changes ...func(*v1alpha1.ZooKeeperEnsembleSpec)) workload.Input {
 		AgentImage:        "ghcr.io/zkensemble/zookeeper-operator:0.1.0",
 		Replicas:          e.Spec.Replicas,
 		ObserverReplicas:  e.Spec.Observers.Replicas,
+		QuorumTLS:         workload.WantedQuorumTLS(e),
 		SuperuserHash:     workload.SuperuserHash("super:digest"),
 	}
 }
@@ -145,16 +145,14 @@ func least(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	s.Placement.ZoneSpread = v1alpha1.ZoneSpreadPreferred
 	s.Disruption.Budget = v1alpha1.BudgetNone
 	s.Network.Policy = v1alpha1.NetworkPolicyDisabled
+	s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSDisabled}
 	s.Pod.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("512Mi")}
 }
 
 // TestGolden shows every change to the objects in a review.
 func TestGolden(t *testing.T) {
 	t.Parallel()
-	encrypted := input()
-	encrypted.QuorumTLS = zkconfig.QuorumSpeak
 	for name, in := range map[string]workload.Input{
-		"encrypted":  encrypted,
 		"secure":     input(secure),
 		"locked":     admitting(locked),
 		"kerberized": admitting(kerberized),

@@ -8,7 +8,6 @@ metadata:
 spec:
   version: 3.9.7
   tls:
-    quorum: {mode: Required}
     client:
       mode: Required
       secretName: zk-certificate

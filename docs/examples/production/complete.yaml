@@ -39,7 +39,6 @@ spec:
       requests: {cpu: "1", memory: 4Gi}
       limits: {memory: 4Gi}
   tls:
-    quorum: {mode: Required}
     client:
       mode: Required
       secretName: zk-certificate

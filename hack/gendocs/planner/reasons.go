@@ -76,7 +76,7 @@ var plannerSections = []section{
 		row("MemberDown", "The operator replaces the Pod of a member that stays down, because its template is outdated, its agent requested it, or [a new Pod may help](repair.md#recreated-pods). "+
 			"This needs no quorum. A paused or unapproved revision reaches only Pods that never served.",
 			advice+"if it repeats, run `kubectl logs POD -c zookeeper --previous`."),
-		row("MemberStuck", "The operator replaces an outdated Pod that does not serve, to [deliver a corrected spec without a quorum](repair.md#correct-the-spec-during-an-outage).",
+		row("MemberStuck", "The operator replaces an outdated Pod that does not serve, to [deliver a corrected spec without a quorum](repair.md#correct-the-spec-during-an-outage), or to [change quorum TLS below three voters](tls.md#fewer-than-three-voters).",
 			advice+"if the outage outlasts the update, correct or revert the spec."),
 		row("RestartingServer", "A running server [makes no progress](../design/health.md#progress), or does not join a quorum. Its container restarts in the same Pod, with the same files.",
 			advice+"read the [thread dump](../troubleshooting.md#a-member-has-failed). To examine a stuck server first, set `spec.mode: Pause`."),

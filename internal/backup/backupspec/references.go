@@ -86,7 +86,7 @@ func (r *references) addClasses(spec *v1alpha1.ZooKeeperEnsembleSpec) {
 }
 
 func (r *references) addTLS(tls v1alpha1.TLS) {
-	if q := tls.Quorum; q != nil && q.Mode == v1alpha1.QuorumTLSRequired {
+	if q := tls.Quorum; q != nil && tls.QuorumMode() == v1alpha1.QuorumTLSRequired {
 		r.add(secret, q.SecretName, "tls.quorum", keyPair, nil)
 	}
 	c := tls.Client

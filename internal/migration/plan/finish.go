@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/action"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/traffic"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // finish returns the step that makes it safe to remove the source.
@@ -48,6 +49,9 @@ func completed(snap *state.Snapshot) Report {
 	}
 	if state.Named(snap.Policies, snap.Name+traffic.MemberEgressSuffix) != nil {
 		r.Notes = append(r.Notes, fmt.Sprintf("Keep networkpolicy/%s%s for as long as other policies restrict the members' egress.", snap.Name, traffic.MemberEgressSuffix))
+	}
+	if e := snap.Target.Ensemble; snap.Record.Path == state.LivePath && e.Spec.TLS.QuorumMode() == v1alpha1.QuorumTLSRequired && e.Status.TLS.Quorum != zkconfig.QuorumOnly.String() {
+		r.Notes = append(r.Notes, "The operator now enables quorum TLS in three rolling updates. The ensemble is Ready when they are complete.")
 	}
 	r.Next = append(ownerAdvice(snap),
 		gitAdvice(snap),

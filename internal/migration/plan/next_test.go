@@ -251,7 +251,8 @@ func TestLiveRollback_SendsNoClientsToARestartedServer(t *testing.T) {
 func TestCompleted_NamesAPrunedService(t *testing.T) {
 	t.Parallel()
 	f := apply(bitnami(3), applied, prepared, sourceRunning, podsDeleted, aliased, namesMoved)
-	f.Services = f.Services[1:]
+	expectOne(t, "notes", completed(f).Notes, "now enables quorum TLS")
+	f.Services, f.Target.Ensemble.Status.TLS.Quorum = f.Services[1:], "Only"
 	expectOne(t, "notes", completed(f).Notes, "service/old no longer exists")
 }
 

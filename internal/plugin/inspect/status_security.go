@@ -32,18 +32,16 @@ type securitySummary struct {
 func summarizeSecurity(e *v1alpha1.ZooKeeperEnsemble) securitySummary {
 	spec := &e.Spec
 	found := securitySummary{
-		QuorumTLS: v1alpha1.QuorumTLSDisabled, ClientTLS: v1alpha1.ClientTLSDisabled, ClientCertificates: v1alpha1.ClientCertificatesIgnored,
+		QuorumTLS: spec.TLS.QuorumMode(), ClientTLS: v1alpha1.ClientTLSDisabled, ClientCertificates: v1alpha1.ClientCertificatesIgnored,
 		NetworkPolicy: cmp.Or(spec.Network.Policy, v1alpha1.NetworkPolicyEnabled),
 		Pending:       kube.ConditionOf(e, v1alpha1.ConditionReady).Reason != v1alpha1.ReasonAsSpecified,
 	}
 	found.ClientsRestricted = found.NetworkPolicy != v1alpha1.NetworkPolicyDisabled && len(spec.Network.Clients) > 0
-	plain := zkconfig.QuorumPlain.String()
-	wanted := plain
-	if quorum := spec.TLS.Quorum; quorum != nil && quorum.Mode == v1alpha1.QuorumTLSRequired {
-		found.QuorumTLS, wanted = quorum.Mode, zkconfig.QuorumOnly.String()
-	}
-	if reached := cmp.Or(e.Status.TLS.Quorum, plain); reached != wanted {
-		found.QuorumTLSStage = cmp.Or(e.Status.TLS.Quorum, "unknown")
+	if reached := cmp.Or(e.Status.TLS.Quorum, zkconfig.QuorumPlain.String()); reached != workload.WantedQuorumTLS(e).String() {
+		found.QuorumTLSStage = reached
+		if e.Status.ObservedGeneration == 0 {
+			found.QuorumTLSStage = "unknown"
+		}
 	}
 	if workload.WantsClientTLS(e) {
 		found.ClientTLS, found.ClientCertificates = spec.TLS.Client.Mode, cmp.Or(spec.TLS.Client.ClientCertificates, found.ClientCertificates)
@@ -106,7 +104,7 @@ func (s securitySummary) networkText() string {
 
 // pendingNote is "" if the settings are in effect, or promise no protection.
 func (s securitySummary) pendingNote() string {
-	protects := s.QuorumTLS != v1alpha1.QuorumTLSDisabled || s.ClientTLS != v1alpha1.ClientTLSDisabled || len(s.Authentication) > 0 || s.ClientsRestricted
+	protects := s.ClientTLS != v1alpha1.ClientTLSDisabled || len(s.Authentication) > 0 || s.ClientsRestricted
 	if !s.Pending || !protects {
 		return ""
 	}

@@ -89,6 +89,9 @@ func (s *clusterView) observeMembers(o *plan.Observation) error {
 	if o.Record != nil && o.Groups[plan.Voters].Live > 0 {
 		o.Commits, o.Synced, o.QuorumSize = true, o.Record.Voters.Len(), o.Record.Voters.Len()
 	}
+	if set := s.sets[plan.Voters]; set != nil {
+		o.Update.CutsOff = !workload.QuorumTLSOf(&set.Spec.Template.Spec).Understands(s.stages(s.next)[0].quorum)
+	}
 	s.observeServerLines(o)
 	s.keepApproval(o)
 	return nil
@@ -173,9 +176,13 @@ type stage struct {
 // stages returns the stage of each rolling update that is needed to reach the spec.
 func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 	set, desired := s.sets[plan.Voters], stage{workload.WantedQuorumTLS(e), workload.WantedAccess(e)}
+	if m := &s.migration; m.Active() && (s.membership() == nil || m.SourcePods > 0) { // otherwise it completes first
+		desired.quorum = zkconfig.QuorumPlain
+	}
 	if set == nil {
 		return []stage{desired}
 	}
+	direct := plan.SkipsTLSStages(int(e.Spec.Replicas)) // scaling precedes the update
 	at := stage{workload.QuorumTLSOf(&set.Spec.Template.Spec), workload.AccessOf(&set.Spec.Template.Spec)}
 	clients := plan.Access{
 		Wanted: desired.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed,
@@ -183,7 +190,7 @@ func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 	}
 	for all == nil || at != desired {
 		clients.Present = []zkconfig.ClientAccess{at.clients}
-		quorum := plan.Encryption{Wanted: desired.quorum, Settled: !clients.UnlistsPorts()}
+		quorum := plan.Encryption{Wanted: desired.quorum, Direct: direct, Settled: !clients.UnlistsPorts()}
 		quorum.Pods[at.quorum] = 1
 		at = stage{quorum.Next(), clients.Next()}
 		all, clients.PortsListed, clients.Stopped = append(all, at), false, false // client ports are unlisted before the second stage

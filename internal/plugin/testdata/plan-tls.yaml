@@ -5,7 +5,7 @@ metadata:
 spec:
   tls:
     quorum:
-      mode: Required
+      mode: Disabled
   version: 3.9.7
   replicas: 3
   storage:

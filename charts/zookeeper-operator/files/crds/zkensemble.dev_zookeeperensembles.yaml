@@ -5143,13 +5143,15 @@ spec:
                       rule: has(self.clientCAs) == (has(self.clientCertificates) &&
                         self.clientCertificates != 'Ignored')
                   quorum:
-                    description: quorum configures mutual TLS between members, on
-                      the quorum and election ports.
+                    description: |-
+                      quorum configures mutual TLS between members, on the quorum and election ports. It is
+                      enabled by default, with a key that the operator generates.
                     properties:
                       mode:
                         description: |-
-                          mode is Required for TLS only, or Disabled for plaintext. Changing it takes three
-                          rolling updates, so that members can communicate throughout the transition.
+                          mode is Required for TLS only, or Disabled for plaintext. Defaults to Required. Changing it
+                          takes three rolling updates, or one outage with fewer than three voters. During a live
+                          migration, the members use plaintext until the migration is complete.
                         enum:
                         - Disabled
                         - Required
@@ -5165,8 +5167,6 @@ spec:
                         minLength: 1
                         pattern: ^[a-z0-9][-.a-z0-9]*$
                         type: string
-                    required:
-                    - mode
                     type: object
                 type: object
               update:

@@ -61,7 +61,7 @@ var closedAccess = zkconfig.ClientAccess{TLS: true, TLSOnly: true, Authenticated
 func TestFullSecurityTakesThreeRollingUpdatesAndOneReconfig(t *testing.T) {
 	t.Parallel()
 	h := newHarnessWithCertificate(t)
-	e, service := h.settled(3, listsClientPorts), &corev1.Service{}
+	e, service := h.settled(3, listsClientPorts, plaintext), &corev1.Service{}
 	predicted, _ := h.plan(e, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		next := e.DeepCopy()
 		requiresAll(next)
@@ -289,7 +289,7 @@ func TestSecureConditionNamesTheMissingProtection(t *testing.T) {
 		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Authentication.RequireAnyOf = nil }, v1alpha1.ReasonClientPlaintext, "can write"},
 		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.Mode = "Required" }, v1alpha1.ReasonAnonymousClients, "can write"},
 		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.ClientCertificates = "Required" }, v1alpha1.ReasonAuthenticated, "require TLS and authentication"},
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = nil }, v1alpha1.ReasonQuorumPlaintext, "can write"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum.Mode = v1alpha1.QuorumTLSDisabled }, v1alpha1.ReasonQuorumPlaintext, "can write"},
 	} {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { c.change(&e.Spec) })
 		h.AwaitSettled(e)

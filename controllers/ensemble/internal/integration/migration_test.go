@@ -214,12 +214,15 @@ func TestMigration_Completes(t *testing.T) {
 	if m := h.Servers.Membership(); h.Servers.Reconfigs() != 1 || len(m.Servers) != 3 || !m.Voter(21) || !m.ListsClientPorts() {
 		t.Errorf("after %d reconfigs the configuration is:\n%s", h.Servers.Reconfigs(), m)
 	}
+	if !h.allAtTLSStage(zkconfig.QuorumPlain) || h.Read(workload.StagedTLSName("zk"), &corev1.Secret{}) {
+		t.Error("the members prepare for TLS, which the source cannot use in a rollback")
+	}
 	h.deleteSourcePods()
-	before = h.Pods()
 	h.until(e, v1alpha1.ReasonMigrationCompleted)
-	h.AwaitSettled(e)
+	if h.AwaitSettled(e); !h.allAtTLSStage(zkconfig.QuorumOnly) {
+		t.Errorf("after the migration, the members speak %q", e.Status.TLS.Quorum)
+	}
 	h.expectSource(false)
-	h.expectSamePods(before)
 	if e.Migrating() || warnsOf(e, "StatefulSet old") {
 		t.Errorf("the migration must be over:\n%s", h.Dump())
 	}

@@ -3,6 +3,7 @@ package integration
 import (
 	"bytes"
 	"encoding/pem"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/reconciler"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -26,13 +28,22 @@ func withQuorumTLS(mode v1alpha1.QuorumTLSMode) func(*v1alpha1.ZooKeeperEnsemble
 	return func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: mode} }
 }
 
+// plaintext disables quorum TLS.
+var plaintext = withQuorumTLS(v1alpha1.QuorumTLSDisabled)
+
+// defaultTLS omits spec.tls.quorum.
+func defaultTLS(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Quorum = nil }
+
 // toggleTLS enables or disables quorum TLS.
 func toggleTLS(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	if e.Spec.TLS.Quorum == nil {
-		h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+		h.change(e, plaintext)
 	} else {
-		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS = v1alpha1.TLS{} })
+		h.change(e, defaultTLS)
+	}
+	if h.AwaitSettled(e); !h.allAtTLSStage(workload.WantedQuorumTLS(e)) {
+		h.Errorf("the members speak %q", e.Status.TLS.Quorum)
 	}
 }
 
@@ -60,23 +71,23 @@ func (h *harness) stagedKeys() keyring.Ring {
 func TestEnablingQuorumTLSTakesThreeRollingUpdates(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
+	e := h.settled(3, plaintext, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	if h.Read(workload.StagedTLSName("zk"), &corev1.Secret{}) {
 		t.Error("there is a key that nobody needs")
 	}
 	elections := h.Invariants.Elections
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	h.change(e, defaultTLS)
 	h.AwaitSettled(e)
 	if got := h.Invariants.Elections - elections; got != 3 || !h.allAtTLSStage(zkconfig.QuorumOnly) || e.Status.TLS.Quorum != "Only" {
 		t.Errorf("the leader changed %d times, and the members speak %s", got, e.Status.TLS.Quorum)
 	}
 
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSDisabled))
+	h.change(e, plaintext)
 	h.Eventually("one member speaks otherwise", func() bool {
 		pod := h.Pods()["zk-0"]
 		return !h.allAtTLSStage(zkconfig.QuorumOnly) && pod != nil && workload.QuorumTLSOf(&pod.Spec) == zkconfig.QuorumOnly
 	})
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	h.change(e, defaultTLS)
 	h.AwaitSettled(e)
 	if !h.allAtTLSStage(zkconfig.QuorumOnly) {
 		t.Errorf("the members speak %s", e.Status.TLS.Quorum)
@@ -86,7 +97,7 @@ func TestEnablingQuorumTLSTakesThreeRollingUpdates(t *testing.T) {
 func TestLostQuorumKeyIsReplacedWithoutRestart(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	e := h.settled(3)
 	before, last := h.Pods(), h.stagedKeys().Shown
 	if last == nil || !h.allAtTLSStage(zkconfig.QuorumOnly) {
 		t.Fatal("a new ensemble does not begin with TLS")
@@ -103,7 +114,7 @@ func TestLostQuorumKeyIsReplacedWithoutRestart(t *testing.T) {
 func TestMemberThatBlocksKeyRotationIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	e := h.settled(3)
 	last := h.stagedKeys().Shown.Certificate
 	h.Servers.Deafen(2)
 	h.deleteObject(workload.StagedTLSName("zk"), &corev1.Secret{})
@@ -128,7 +139,7 @@ func TestUserQuorumKeyIsRotatedWithoutRestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := h.createEnsemble(3, withQuorumTLS(v1alpha1.QuorumTLSRequired), func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Quorum.SecretName = "ours" })
+	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Quorum = &v1alpha1.QuorumTLS{SecretName: "ours"} })
 	h.awaitNotReady(e, v1alpha1.ReasonCertificateInvalid)
 	if h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionTrue) == "" || !strings.Contains(e.Status.Activity, "Secret ours") {
 		t.Errorf("without the Secret: %+v", e.Status)
@@ -151,7 +162,7 @@ func TestUserQuorumKeyIsRotatedWithoutRestart(t *testing.T) {
 	if h.awaitNotReady(e, v1alpha1.ReasonCertificateInvalid); !showsGiven() || strings.Contains(e.Status.Activity, "hunter2") {
 		t.Errorf("beside garbage: %s", e.Status.Activity)
 	}
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	h.change(e, defaultTLS)
 	if h.AwaitSettled(e); showsGiven() || len(h.stagedKeys().Accepted) != 1 {
 		t.Error("the key of the user is still shown or accepted")
 	}
@@ -176,7 +187,7 @@ func TestForeignQuorumKeyIsNeverUsed(t *testing.T) {
 				Immutable:  &immutable,
 			}
 			h.Must(h.Create(t.Context(), planted))
-			e := h.createEnsemble(1, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+			e := h.createEnsemble(1)
 			if immutable {
 				h.Eventually("a user is asked to delete it", func() bool {
 					h.Read(e.Name, e)
@@ -199,13 +210,13 @@ func TestForeignQuorumKeyIsNeverUsed(t *testing.T) {
 func TestOrphanedPodsEnableQuorumTLSInStages(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3)
+	e := h.settled(3, plaintext)
 	h.deleteObject("zk", &appsv1.StatefulSet{})
 	for _, pod := range h.Pods() {
 		h.Must(h.Patch(t.Context(), pod, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"ownerReferences":null}}`))))
 	}
 	h.AwaitCache()
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	h.change(e, defaultTLS)
 	h.AwaitSettled(e)
 	if !h.allAtTLSStage(zkconfig.QuorumOnly) {
 		t.Errorf("the members speak %s", e.Status.TLS.Quorum)
@@ -228,8 +239,8 @@ func (h *harness) podsAtTLSStage(stage zkconfig.QuorumTLS) (count int) {
 func TestQuorumTLSTransitionSurvivesLossOfAllPods(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3)
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	e := h.settled(3, plaintext)
+	h.change(e, defaultTLS)
 	for stage := zkconfig.QuorumAccept; stage <= zkconfig.QuorumOnly; stage++ {
 		h.Eventually("the first member speaks "+stage.String(), func() bool { return h.podsAtTLSStage(stage) > 0 })
 		for name, pod := range h.Pods() {
@@ -250,8 +261,8 @@ func TestQuorumTLSTransitionSurvivesLossOfAllPods(t *testing.T) {
 func TestQuorumTLSIsRevertedOnMemberThatCannotJoin(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3)
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	e := h.settled(3, plaintext)
+	h.change(e, defaultTLS)
 	h.Eventually("all accept TLS, and serve", func() bool { return h.podsAtTLSStage(zkconfig.QuorumAccept) == 3 && h.allServe() })
 	h.Servers.Refuse(true)
 	h.Eventually("one speaks it", func() bool { return h.podsAtTLSStage(zkconfig.QuorumSpeak) == 1 })
@@ -261,7 +272,7 @@ func TestQuorumTLSIsRevertedOnMemberThatCannotJoin(t *testing.T) {
 			t.Errorf("%d members are as before", got)
 		}
 	})
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSDisabled))
+	h.change(e, plaintext)
 	h.Eventually("it is taken back, although it does not serve", func() bool { return h.podsAtTLSStage(zkconfig.QuorumAccept) == 3 })
 	h.Servers.Refuse(false)
 	if h.AwaitSettled(e); !h.allAtTLSStage(zkconfig.QuorumPlain) {
@@ -291,7 +302,7 @@ func TestPlaintextEnsembleStartsOnVolumesThatRequiredTLS(t *testing.T) {
 	t.Parallel()
 	h := newHarnessWithCertificate(t)
 	h.deleteEnsemble(h.settled(3, requiresAll))
-	e := h.settled(3)
+	e := h.settled(3, plaintext)
 	if !h.allHaveAccess(zkconfig.ClientAccess{}) || !h.allAtTLSStage(zkconfig.QuorumPlain) {
 		t.Errorf("it is not plain: %+v", e.Status)
 	}
@@ -330,14 +341,14 @@ func TestQuorumTLSTransitionSurvivesUserActions(t *testing.T) {
 		"fewer voters": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.resize(e, 1) },
 		"a deletion, and a new ensemble on the volumes": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.deleteEnsemble(e)
-			*e = *h.createEnsemble(3, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+			*e = *h.createEnsemble(3)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.settled(3)
-			h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+			e := h.settled(3, plaintext)
+			h.change(e, defaultTLS)
 			h.Eventually("the first member speaks TLS", func() bool { return h.podsAtTLSStage(zkconfig.QuorumSpeak) == 1 })
 			meanwhile(h, e)
 			if h.AwaitSettled(e); !h.allAtTLSStage(zkconfig.QuorumOnly) || len(h.Pods()) != int(e.Spec.Replicas) {
@@ -350,8 +361,8 @@ func TestQuorumTLSTransitionSurvivesUserActions(t *testing.T) {
 func TestEachQuorumTLSStageHasItsOwnCanary(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
-	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
+	e := h.settled(3, plaintext, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
+	h.change(e, defaultTLS)
 	for stage := zkconfig.QuorumAccept; stage <= zkconfig.QuorumOnly; stage++ {
 		h.Eventually("a canary that speaks "+stage.String()+" waits", func() bool {
 			waits := h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonApprovalNeeded
@@ -368,5 +379,39 @@ func TestEachQuorumTLSStageHasItsOwnCanary(t *testing.T) {
 	}
 	if h.AwaitSettled(e); !h.allAtTLSStage(zkconfig.QuorumOnly) {
 		t.Errorf("the members speak %s", e.Status.TLS.Quorum)
+	}
+}
+
+// An earlier operator ran plaintext for a spec without spec.tls.quorum.
+func TestUpgrade_AppliesTheAgentWithTheFirstQuorumTLSStep(t *testing.T) {
+	t.Parallel()
+	for voters, restarts := range map[int32]int{1: 1, 2: 2, 3: 9} {
+		t.Run(fmt.Sprint(voters), func(t *testing.T) {
+			t.Parallel()
+			h := newLockstepHarness(t)
+			h.Operators = nil
+			h.StartOperator(func(s *reconciler.Settings) { s.Release = h.Namespace })
+			m := managedEnsemble{h, h.settled(voters, plaintext)}
+			before := h.Pods()
+			h.change(m.e, defaultTLS)
+			h.Read("zk", m.e)
+			m.e.Status.ObservedGeneration = m.e.Generation
+			h.Must(h.Status().Update(t.Context(), m.e))
+			h.AwaitCache()
+
+			all, created := installation{m}, map[types.UID]bool{}
+			all.upgrade(newAgent)
+			all.until("the update is complete", func() bool {
+				for name, pod := range h.Pods() {
+					if pod.UID != before[name].UID {
+						created[pod.UID] = true
+					}
+				}
+				return m.isUpgraded()
+			})
+			if len(created) != restarts || !h.allAtTLSStage(zkconfig.QuorumOnly) {
+				t.Errorf("after %d restarts the members speak %q, want %d and Only", len(created), m.e.Status.TLS.Quorum, restarts)
+			}
+		})
 	}
 }

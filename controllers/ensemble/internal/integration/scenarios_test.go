@@ -32,8 +32,11 @@ var scenarios = []scenario{
 	{name: "a template change and back", replicas: 3, elections: 1, cycle: func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.changeTemplate(e) }},
 	{name: "a template change of a single member", replicas: 1, elections: 0, cycle: func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.changeTemplate(e) }},
 	{name: "TLS among the members and back", replicas: 1, elections: 0, cycle: toggleTLS},
+	{name: "TLS between two voters and an observer, and back", replicas: 2, elections: -1, cycle: toggleTLS, spec: func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Observers.Replicas = 1
+	}},
 	{name: "TLS for clients and back", replicas: 3, elections: 1, cycle: toggleClientTLS},
-	{name: "all TLS and credentials, and back", replicas: 3, elections: 3, cycle: toggled(requiresAll)},
+	{name: "all TLS and credentials, and back", replicas: 3, elections: -1, cycle: toggled(requiresAll)},
 	{name: "required TLS and back", replicas: 1, elections: 0, cycle: toggled(requiresTLS)},
 	{name: "kubectl rollout restart", replicas: 3, elections: 1, cycle: restartedByHand},
 	{name: "a bad revision, reverted", replicas: 3, elections: 0, cycle: badRevision},

@@ -45,7 +45,9 @@ func (ob *Observer) CacheComparison(snap *state.Snapshot, d plan.Decision, outco
 		objects = snap.CachedComparison.Objects
 	}
 	superuser := state.CachedSuperuser{Version: snap.Superuser.ResourceVersion, Data: snap.Superuser.Data, Age: snap.SuperuserAge}
-	ob.Comparisons.Set(snap.Ensemble.UID, state.Comparison{Inputs: comparisonInputs(snap), Objects: objects, Decision: d, Superuser: superuser})
+	ob.Comparisons.Set(snap.Ensemble.UID, state.Comparison{
+		Inputs: comparisonInputs(snap), Objects: objects, Decision: d, Superuser: superuser, StagedKeys: snap.QuorumTLS.Staged,
+	})
 }
 
 // lastComparison returns the previous reconcile's comparison if it is still valid, or nil.

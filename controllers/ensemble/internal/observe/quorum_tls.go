@@ -26,11 +26,11 @@ import (
 func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error {
 	observeClientTLS(snap)
 	quorum := &snap.QuorumTLS
-	quorum.Wanted, quorum.Settled = workload.WantedQuorumTLS(snap.Ensemble), snap.AllUpdatedAndServing()
+	quorum.Wanted, quorum.Settled = wantedQuorumTLS(snap), snap.AllUpdatedAndServing()
 	if snap.Upgrade.Waits() { // a new default is part of the update
 		quorum.Wanted = workload.QuorumTLSOf(&snap.VoterSet.Spec.Template.Spec)
 	}
-	quorum.Enabled = quorum.Wanted != zkconfig.QuorumPlain
+	quorum.Enabled, quorum.Direct = quorum.Wanted != zkconfig.QuorumPlain, skipsTLSStages(snap)
 	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {
 		if set != nil {
 			mode := workload.QuorumTLSOf(&set.Spec.Template.Spec)
@@ -43,6 +43,7 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 			quorum.Add(m.LivePod, m.Health.Serves())
 		}
 	}
+	findCutOffMembers(snap)
 	if err := ob.countOrphanedPods(ctx, snap); err != nil {
 		return err
 	}
@@ -55,6 +56,57 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 	err := ob.observeKeys(ctx, snap)
 	snap.Facts.EncryptionChanges = !quorum.Reached() || !quorum.Ring.Meets(quorum.DesiredKey, snap.Clock.Now()) || quorum.LaggingMembers != ""
 	return err
+}
+
+// wantedQuorumTLS returns the mode in the spec, or plaintext during a live migration: the source has no key, and takes
+// the votes back in a rollback.
+func wantedQuorumTLS(snap *state.Snapshot) zkconfig.QuorumTLS {
+	if snap.Migration.Source != nil {
+		return zkconfig.QuorumPlain
+	}
+	return workload.WantedQuorumTLS(snap.Ensemble)
+}
+
+// skipsTLSStages reports whether the ensemble has, and is to have, fewer than three voters. A missing StatefulSet must
+// first be created with a mode that the running members understand.
+func skipsTLSStages(snap *state.Snapshot) bool {
+	f := &snap.Facts
+	voters := max(f.Electorate(), int(f.Groups[plan.Voters].Live), int(f.Groups[plan.Voters].Desired))
+	observersMissing := snap.ObserverSet == nil && f.Groups[plan.Observers].Desired > 0
+	return plan.SkipsTLSStages(voters) && snap.VoterSet != nil && !observersMissing
+}
+
+// findCutOffMembers finds the members that an update without intermediate modes has left behind. They count as stuck
+// at once, because no election can include them.
+func findCutOffMembers(snap *state.Snapshot) {
+	f, sets := &snap.Facts, snap.StatefulSets()
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		set := sets[m.Group].Live
+		if m.LivePod == nil || set == nil {
+			continue
+		}
+		mode := workload.QuorumTLSOf(&m.LivePod.Spec)
+		if mode.Understands(workload.QuorumTLSOf(&set.Spec.Template.Spec)) {
+			continue
+		}
+		f.Update.CutsOff = f.Update.CutsOff || f.Voter(&m.Member)
+		m.CutOff = f.Electorate()-incompatibleVoters(snap, mode) < zkconfig.Majority(f.Electorate())
+		if m.CutOff && waitsForQuorum(m) {
+			m.Idleness = plan.Stuck
+		}
+	}
+}
+
+// incompatibleVoters counts the voters whose Pods cannot connect to a server with the given mode.
+func incompatibleVoters(snap *state.Snapshot, mode zkconfig.QuorumTLS) (count int) {
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if m.Pod == plan.Present && snap.Facts.Voter(&m.Member) && !mode.Understands(workload.QuorumTLSOf(&m.LivePod.Spec)) {
+			count++
+		}
+	}
+	return count
 }
 
 // observeUserKey reads the Secret named by spec.tls.quorum.secretName. An invalid Secret does not stop
@@ -119,7 +171,7 @@ func (ob *Observer) observeKeys(ctx context.Context, snap *state.Snapshot) (err 
 	if err := ob.observeUserKey(ctx, snap); err != nil {
 		return err
 	}
-	if quorum.Staged, err = find(ctx, ob, snap, workload.StagedTLSName(snap.Ensemble.Name), &corev1.Secret{}); err != nil {
+	if quorum.Staged, err = ob.findStagedKeys(ctx, snap); err != nil {
 		return err
 	}
 	if quorum.Staged != nil {
@@ -143,6 +195,14 @@ func (ob *Observer) observeKeys(ctx context.Context, snap *state.Snapshot) (err 
 	quorum.Settled = quorum.Settled && (!verifying || quorum.LaggingMembers == "")
 	warnSlowKeys(snap)
 	return nil
+}
+
+// findStagedKeys reads the Secret with the members' keys, or reuses it for as long as the superuser Secret.
+func (ob *Observer) findStagedKeys(ctx context.Context, snap *state.Snapshot) (*corev1.Secret, error) {
+	if last, _ := ob.Comparisons.Get(snap.Ensemble.UID); snap.SuperuserAge > 0 && last.StagedKeys != nil {
+		return last.StagedKeys, nil
+	}
+	return find(ctx, ob, snap, workload.StagedTLSName(snap.Ensemble.Name), &corev1.Secret{})
 }
 
 // quorumKeyHolder returns what is known about a member's keys, and whether its server may be running with TLS. A

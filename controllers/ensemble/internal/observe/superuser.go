@@ -33,16 +33,26 @@ func (ob *Observer) findSuperuser(ctx context.Context, snap *state.Snapshot) (er
 	return err
 }
 
-// SuperuserOutdated reports whether the reconcile must start over because the ensemble has left steady state
-// and the reused Secret has changed. This ensures that no step or object is based on a stale Secret.
-func (ob *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot) (bool, error) {
+// SecretsOutdated reports whether the reconcile must start over because the ensemble has left steady state
+// and a reused Secret has changed. This ensures that no step or object is based on a stale Secret.
+func (ob *Observer) SecretsOutdated(ctx context.Context, snap *state.Snapshot) (bool, error) {
 	if snap.SuperuserAge == 0 || snap.CachedComparison != nil {
 		return false, nil
 	}
 	ob.Comparisons.Delete(snap.Ensemble.UID)
-	now := &corev1.Secret{}
-	_, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
-	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, state.Wrap("read the superuser Secret", err)
+	for _, reused := range []*corev1.Secret{snap.Superuser, snap.QuorumTLS.Staged} {
+		if reused == nil {
+			continue
+		}
+		now := &corev1.Secret{}
+		if _, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: reused.Name}, now); err != nil {
+			return false, state.Wrap("read Secret "+reused.Name, err)
+		}
+		if now.ResourceVersion != reused.ResourceVersion {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // validateSuperuser reports a superuser Secret that was emptied or edited inconsistently. A changed digest

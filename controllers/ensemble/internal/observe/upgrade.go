@@ -24,7 +24,7 @@ func (ob *Observer) observeUpgrade(ctx context.Context, snap *state.Snapshot) er
 	if current || recorded == workload.UpgradeStarted {
 		ob.upgrades.forget(e.UID)
 		finished := current && !workload.IsChanging(set) && snap.AllUpdatedAndServing() &&
-			workload.QuorumTLSOf(&set.Spec.Template.Spec) == workload.WantedQuorumTLS(e)
+			workload.QuorumTLSOf(&set.Spec.Template.Spec) == wantedQuorumTLS(snap)
 		if recorded == workload.UpgradeStarted && !finished {
 			snap.Upgrade = recorded
 		}
@@ -79,7 +79,7 @@ func needsNewTemplate(snap *state.Snapshot) bool {
 	pod, annotations := &set.Spec.Template.Spec, set.Spec.Template.Annotations
 	newSuperuser := snap.Superuser != nil && annotations[workload.SuperuserHashAnnotation] != workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
 	newCredentials := snap.Credentials.Hash != "" && annotations[workload.CredentialsHashAnnotation] != snap.Credentials.Hash
-	newQuorumTLS := e.Spec.TLS.Quorum != nil && e.Spec.TLS.Quorum.Mode != "" && workload.QuorumTLSOf(pod) != workload.WantedQuorumTLS(e)
+	newQuorumTLS := e.Spec.TLS.Quorum != nil && e.Spec.TLS.Quorum.Mode != "" && workload.QuorumTLSOf(pod) != wantedQuorumTLS(snap)
 	return !snap.HasServed() || workload.IsChanging(set) || workload.LifeOf(pod) != snap.DataGeneration ||
 		workload.AccessOf(pod) != workload.WantedAccess(e) || newSuperuser || newCredentials || newQuorumTLS
 }

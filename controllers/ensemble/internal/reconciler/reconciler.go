@@ -122,7 +122,7 @@ func (r *Reconciler) ObserveAndDecide(
 	}
 	outdated := false
 	if err == nil {
-		outdated, err = r.Observer().SuperuserOutdated(ctx, snap)
+		outdated, err = r.Observer().SecretsOutdated(ctx, snap)
 	}
 	if err != nil {
 		r.Observations.ForgetComparison(e.UID) // objects may drift for as long as observation fails

@@ -43,6 +43,7 @@ type Servers struct {
 	strangers map[int64]bool    // whose address is that of another Pod
 	life      agentapi.Life     // of the newest Pod that was started
 	deaf      int64             // whose server takes no other key, 0 for none
+	isolated  map[int64]bool    // whose quorum TLS mode keeps it from a majority
 	DNS       DNS
 	trees     Trees
 	frozen    atomic.Bool
@@ -57,7 +58,7 @@ func newServers(tb testing.TB, reader client.Reader, namespace string) *Servers 
 	s := &Servers{
 		Ensemble: zkclienttest.New(tb, 1), reader: reader, namespace: namespace,
 		pods: map[int64]*corev1.Pod{}, modes: map[int64]zkclienttest.Mode{},
-		passwords: map[string]string{}, digests: map[int64]string{}, strangers: map[int64]bool{},
+		passwords: map[string]string{}, digests: map[int64]string{}, strangers: map[int64]bool{}, isolated: map[int64]bool{},
 	}
 	s.Stop(1)
 	s.Forget()
@@ -164,7 +165,8 @@ func (s *Servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 	s.loadTree(id, pod)
 	s.SetResolver(id, s.resolver(pod))
 	s.openTunnel(ctx, id, workload.AccessOf(&pod.Spec))
-	s.pods[id] = pod
+	s.pods[id], s.isolated[id] = pod, false
+	s.isolate()
 	return s.Host(id), nil
 }
 
@@ -274,19 +276,19 @@ func (s *Servers) giveDigest(ctx context.Context, id int64) error {
 func (s *Servers) takeKeys(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	var secret corev1.Secret
+	if err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: workload.StagedTLSName("zk")}, &secret); err != nil {
+		return // they go on with what they have
+	}
+	ring := keyring.Read(secret.Data)
 	for id, pod := range s.pods {
 		if workload.QuorumTLSOf(&pod.Spec) == zkconfig.QuorumPlain || id == s.deaf {
 			continue
-		}
-		var secret corev1.Secret
-		if err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: workload.StagedTLSName("zk")}, &secret); err != nil {
-			return // they go on with what they have
 		}
 		state, uses := *s.Agent(id), agentapi.Certificates{}
 		if state.Quorum != nil {
 			uses.Shown = state.Quorum.Shown
 		}
-		ring := keyring.Read(secret.Data)
 		if ring.Shown != nil {
 			uses.Shown = ring.Shown.Certificate
 		}
@@ -346,10 +348,33 @@ const NoBundle = "mistyped"
 // UserSecret holds the certificate for clients. The fake agents read only its [ExpiryKey].
 const UserSecret = "certificate"
 
-// apart names two servers that run and cannot find each other, "" where there are none.
+// isolate keeps the servers in an election whose quorum TLS mode lets them connect to no majority of the voters.
+func (s *Servers) isolate() {
+	voters := s.Membership().Voters()
+	for id, pod := range s.pods {
+		reachable := slices.DeleteFunc(slices.Clone(voters), func(voter zkconfig.Server) bool {
+			other := s.pods[voter.ID]
+			return other != nil && !workload.QuorumTLSOf(&pod.Spec).Understands(workload.QuorumTLSOf(&other.Spec))
+		})
+		switch isolated := len(reachable) < zkconfig.Majority(len(voters)); {
+		case isolated && s.modes[id] == zkclienttest.Up:
+			s.isolated[id] = true
+			s.mode(id, zkclienttest.Electing)
+		case !isolated && s.isolated[id]:
+			s.isolated[id] = false
+			s.mode(id, zkclienttest.Up)
+		}
+	}
+}
+
+// apart names two servers that run and cannot find each other, "" where there are none. With fewer than three
+// voters that is part of a change, and [Servers.isolate] simulates the outage.
 func (s *Servers) apart() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.formed && len(s.Membership().Voters()) < 3 {
+		return ""
+	}
 	for _, one := range s.pods {
 		for _, other := range s.pods {
 			a, b := workload.QuorumTLSOf(&one.Spec), workload.QuorumTLSOf(&other.Spec)
@@ -374,6 +399,7 @@ func (s *Servers) StopPod(pod *corev1.Pod) {
 	defer s.mu.Unlock()
 	s.Stop(ServerID(pod))
 	delete(s.pods, ServerID(pod))
+	s.isolate()
 }
 
 func (s *Servers) address(pod *corev1.Pod) string { return s.Host(ServerID(pod)) }

@@ -140,6 +140,8 @@ type Comparison struct {
 	Objects   []ObjectVersion
 	Decision  plan.Decision
 	Superuser CachedSuperuser
+	// StagedKeys is the Secret with the quorum TLS keys, or nil. It is reused together with Superuser.
+	StagedKeys *corev1.Secret
 }
 
 // ComparisonInputs holds all inputs from which the objects are built.

@@ -106,8 +106,11 @@ func (q *quorumTLS) progress() string {
 		zkconfig.QuorumPlain: "plaintext", zkconfig.QuorumAccept: "plaintext (TLS accepted)",
 		zkconfig.QuorumSpeak: "TLS (plaintext accepted)", zkconfig.QuorumOnly: "TLS only",
 	}
-	return fmt.Sprintf("Changing quorum traffic from %s to %s, with one rolling update for each step",
-		modes[q.Least()], modes[q.Wanted])
+	how := "with one rolling update for each step"
+	if q.Direct {
+		how = "with one outage"
+	}
+	return fmt.Sprintf("Changing quorum traffic from %s to %s, %s", modes[q.Least()], modes[q.Wanted], how)
 }
 
 // Add counts a Pod and returns its quorum TLS mode.

@@ -9,6 +9,9 @@ import (
 
 // stuckMessage returns the message for the MemberStuck reason.
 func stuckMessage(snap *state.Snapshot, d plan.Decision) string {
+	if snap.Member(d.Group, d.Ordinal).CutOff {
+		return fmt.Sprintf("Replacing the Pod of %s, which still has the previous quorum TLS mode; %s", stepPodName(snap, d), quorumMessage(snap))
+	}
 	return fmt.Sprintf("Replacing the Pod of %s, which runs an outdated revision and does not serve; %s", stepPodName(snap, d), quorumMessage(snap))
 }
 
@@ -21,6 +24,8 @@ func awaitsUpdate(m *state.Member) bool {
 func outageHint(snap *state.Snapshot) string {
 	f := &snap.Facts
 	switch {
+	case snap.AnyMember(func(m *state.Member) bool { return m.CutOff }):
+		return "; the quorum TLS mode is changing, and the remaining members restart once the first has started"
 	case f.Update.Paused && (f.Update.Withheld || snap.AnyMember(awaitsUpdate)):
 		return "; spec.update.paused keeps the newest spec from the members"
 	case !snap.AnyMember(func(m *state.Member) bool { return m.Revision == plan.Outdated && m.Health == plan.Electing }):

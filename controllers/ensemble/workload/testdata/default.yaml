@@ -135,7 +135,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 0af52b0a51
+    zkensemble.dev/template-hash: da5b75c243
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -167,7 +167,7 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,tls
         linkerd.io/inject: disabled
         zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
         zkensemble.dev/superuser-hash: 078a823807
@@ -199,6 +199,7 @@ spec:
         - --data-dir=/data
         - --log-dir=/data
         - --election-snapshot=false
+        - --quorum-tls=Only
         env:
         - name: POD_NAME
           valueFrom:
@@ -299,6 +300,11 @@ spec:
           name: tmp
         - mountPath: /logs
           name: logs
+        - mountPath: /etc/zookeeper/tls
+          name: staged-tls
+          readOnly: true
+        - mountPath: /run/zookeeper-tls
+          name: tls
       enableServiceLinks: false
       initContainers:
       - command:
@@ -370,6 +376,19 @@ spec:
       - emptyDir:
           sizeLimit: 64Mi
         name: logs
+      - name: staged-tls
+        secret:
+          items:
+          - key: quorum.pem
+            path: quorum.pem
+          - key: quorum-trust.pem
+            path: quorum-trust.pem
+          optional: true
+          secretName: zk-tls-staged
+      - emptyDir:
+          medium: Memory
+          sizeLimit: 1Mi
+        name: tls
   updateStrategy:
     rollingUpdate:
       partition: 1000

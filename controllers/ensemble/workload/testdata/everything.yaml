@@ -146,7 +146,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 22018d78b2
+    zkensemble.dev/template-hash: 7b3e7fed07
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -178,7 +178,7 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,heap-dumps
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,tls,heap-dumps
         example.com/scrape: "true"
         linkerd.io/inject: disabled
         zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
@@ -231,6 +231,7 @@ spec:
         - --data-dir=/data
         - --log-dir=/datalog
         - --election-snapshot=false
+        - --quorum-tls=Only
         env:
         - name: POD_NAME
           valueFrom:
@@ -341,6 +342,11 @@ spec:
           name: tmp
         - mountPath: /logs
           name: logs
+        - mountPath: /etc/zookeeper/tls
+          name: staged-tls
+          readOnly: true
+        - mountPath: /run/zookeeper-tls
+          name: tls
         - mountPath: /etc/zookeeper/logging
           name: logging-config
           readOnly: true
@@ -452,6 +458,19 @@ spec:
       - emptyDir:
           sizeLimit: 64Mi
         name: logs
+      - name: staged-tls
+        secret:
+          items:
+          - key: quorum.pem
+            path: quorum.pem
+          - key: quorum-trust.pem
+            path: quorum-trust.pem
+          optional: true
+          secretName: zk-tls-staged
+      - emptyDir:
+          medium: Memory
+          sizeLimit: 1Mi
+        name: tls
       - configMap:
           items:
           - key: zookeeper
@@ -535,7 +554,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 1f0e6d61ca
+    zkensemble.dev/template-hash: 87f3b0136f
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -567,7 +586,7 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,heap-dumps
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs,tls,heap-dumps
         example.com/scrape: "true"
         linkerd.io/inject: disabled
         zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
@@ -620,6 +639,7 @@ spec:
         - --data-dir=/data
         - --log-dir=/datalog
         - --election-snapshot=false
+        - --quorum-tls=Only
         env:
         - name: POD_NAME
           valueFrom:
@@ -730,6 +750,11 @@ spec:
           name: tmp
         - mountPath: /logs
           name: logs
+        - mountPath: /etc/zookeeper/tls
+          name: staged-tls
+          readOnly: true
+        - mountPath: /run/zookeeper-tls
+          name: tls
         - mountPath: /etc/zookeeper/logging
           name: logging-config
           readOnly: true
@@ -840,6 +865,19 @@ spec:
       - emptyDir:
           sizeLimit: 64Mi
         name: logs
+      - name: staged-tls
+        secret:
+          items:
+          - key: quorum.pem
+            path: quorum.pem
+          - key: quorum-trust.pem
+            path: quorum-trust.pem
+          optional: true
+          secretName: zk-tls-staged
+      - emptyDir:
+          medium: Memory
+          sizeLimit: 1Mi
+        name: tls
       - configMap:
           items:
           - key: zookeeper

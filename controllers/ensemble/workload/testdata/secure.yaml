@@ -156,7 +156,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 17cb0a5c74
+    zkensemble.dev/template-hash: 99df1d898e
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -220,6 +220,7 @@ spec:
         - --data-dir=/data
         - --log-dir=/data
         - --election-snapshot=false
+        - --quorum-tls=Only
         - --client-tls=true
         - --client-cas=true
         - --tunnel=:8077
@@ -329,6 +330,9 @@ spec:
           name: tmp
         - mountPath: /logs
           name: logs
+        - mountPath: /etc/zookeeper/tls
+          name: staged-tls
+          readOnly: true
         - mountPath: /etc/zookeeper/tls-client
           name: client-tls
           readOnly: true
@@ -405,6 +409,15 @@ spec:
       - emptyDir:
           sizeLimit: 64Mi
         name: logs
+      - name: staged-tls
+        secret:
+          items:
+          - key: quorum.pem
+            path: quorum.pem
+          - key: quorum-trust.pem
+            path: quorum-trust.pem
+          optional: true
+          secretName: zk-tls-staged
       - name: client-tls
         projected:
           sources:
