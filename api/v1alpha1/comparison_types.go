@@ -33,6 +33,47 @@ type ComparisonStatus struct {
 	// +listMapKey=pod
 	// +kubebuilder:validation:MaxItems=256
 	UnconfirmedReports []DifferenceReport `json:"unconfirmedReports,omitempty"`
+
+	// acceptedData is the progress of the annotation zkensemble.dev/accept-data-of.
+	// +optional
+	AcceptedData AcceptedDataStatus `json:"acceptedData,omitzero"`
+}
+
+// AcceptedDataPhase says what the annotation zkensemble.dev/accept-data-of still does.
+// +kubebuilder:validation:Enum=Repairing;Applied;Ended
+type AcceptedDataPhase string
+
+const (
+	// AcceptedDataRepairing means that the members which may lack the chosen data are repaired.
+	AcceptedDataRepairing AcceptedDataPhase = "Repairing"
+	// AcceptedDataApplied means that all members have the chosen data, but no comparison has found them equal.
+	// Steps do not wait for one that fails.
+	AcceptedDataApplied AcceptedDataPhase = "Applied"
+	// AcceptedDataEnded means that the annotation is ignored.
+	AcceptedDataEnded AcceptedDataPhase = "Ended"
+)
+
+// MaxAcceptedAnnotation is the length to which [AcceptedDataStatus.Annotation] is truncated.
+const MaxAcceptedAnnotation = 128
+
+// AcceptedDataStatus is the progress of one choice of the data to keep.
+type AcceptedDataStatus struct {
+	// annotation is the value that was chosen. Another value is a new choice.
+	// +optional
+	// +kubebuilder:validation:MaxLength=128
+	Annotation string `json:"annotation,omitempty"`
+
+	// phase is Repairing until all members have the chosen data, and then Applied. It is Ended once
+	// a comparison has found them equal, or they differ again.
+	// +optional
+	Phase AcceptedDataPhase `json:"phase,omitempty"`
+
+	// pods lists the members that have the chosen data, or get it from the repair that they wait for.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MaxLength=253
+	Pods []string `json:"pods,omitempty"`
 }
 
 // DifferenceReport identifies a server process that has reported a digest mismatch or a defect.

@@ -5361,6 +5361,33 @@ spec:
                 description: comparison describes the operator's comparisons of the
                   members' trees.
                 properties:
+                  acceptedData:
+                    description: acceptedData is the progress of the annotation zkensemble.dev/accept-data-of.
+                    properties:
+                      annotation:
+                        description: annotation is the value that was chosen. Another
+                          value is a new choice.
+                        maxLength: 128
+                        type: string
+                      phase:
+                        description: |-
+                          phase is Repairing until all members have the chosen data, and then Applied. It is Ended once
+                          a comparison has found them equal, or they differ again.
+                        enum:
+                        - Repairing
+                        - Applied
+                        - Ended
+                        type: string
+                      pods:
+                        description: pods lists the members that have the chosen data,
+                          or get it from the repair that they wait for.
+                        items:
+                          maxLength: 253
+                          type: string
+                        maxItems: 256
+                        type: array
+                        x-kubernetes-list-type: set
+                    type: object
                   differenceTime:
                     description: |-
                       differenceTime is when a comparison confirmed that members differ. It is absent once they

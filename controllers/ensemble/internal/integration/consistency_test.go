@@ -158,7 +158,7 @@ func TestTrees_AFailedComparisonIsReported(t *testing.T) {
 	e := h.settled(3, unprotected)
 	before := h.Pods()
 	h.Servers.WithTrees(func(t *simulator.Trees) { t.Err = errors.New("zk-0 rejects the superuser") })
-	h.Operators[0].Restart()
+	h.loseZnodes(map[string]string{})
 	h.changeTemplate(e)
 	h.awaitStalled(e, v1alpha1.ReasonComparisonFailed)
 	h.expectActivity(e, "zk-0 rejects the superuser", v1alpha1.AnnotationAcceptDataOf)

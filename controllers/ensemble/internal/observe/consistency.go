@@ -19,9 +19,9 @@ import (
 // show a lost child or ACL, so a majority of them can be against the only member that has a znode.
 func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) error {
 	e := snap.Ensemble
-	snap.Facts.DataAccepted = snap.AcceptedMember() != nil
 	c, known := ob.Trees.checks.Get(e.UID)
 	c.resume(&e.Status, known)
+	c.readChoice(snap)
 	c.collectDaily(snap)
 	required := markUnprotected(snap) || snap.Facts.DataAccepted
 	if required || c.disputed || c.hasEvidence() || snap.AnyMember(snap.Differs) {
@@ -71,6 +71,7 @@ func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 		c.noteAgreement(snap)
 	}
 	c.noteEqual(snap, c.last)
+	c.advanceChoice(snap)
 	c.trackEvidence(snap, scope, wasDisputed)
 	if ended := !c.disputed && c.hasEvidence(); ended && !required {
 		snap.Facts.Trees, snap.Data.Awaited = plan.TreesKnown, true
@@ -135,16 +136,6 @@ func (c *treeCheck) keepOnly(compared treeScope, right []string) {
 	for name, process := range compared.processes {
 		c.diverged[name], c.marked[name] = !slices.Contains(right, name), process
 	}
-}
-
-// keepAccepted marks the members that differ from the one that the user has chosen. Without a result, a
-// mark lasts until its repair restarts the server, because digests cannot refute it.
-func (c *treeCheck) keepAccepted(snap *state.Snapshot, compared treeScope) {
-	accepted := snap.AcceptedMember()
-	c.keepOnly(compared, slices.DeleteFunc(slices.Clone(equalTo(snap, accepted)), func(name string) bool {
-		unrepaired := c.diverged[name] && c.marked[name] == compared.processes[name]
-		return snap.Data.Result == nil && unrepaired && name != accepted.LivePod.Name
-	}))
 }
 
 // absentVoter names a voter that was not compared and whose data may be right, or returns "".

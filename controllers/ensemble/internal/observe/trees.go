@@ -59,6 +59,7 @@ type treeCheck struct {
 	// The status has copies of these, from which a restarted operator continues.
 	unconfirmed          []v1alpha1.DifferenceReport
 	lastEqual, confirmed time.Time
+	accepted             v1alpha1.AcceptedDataStatus
 }
 
 // treeScope identifies what a comparison applies to.
@@ -226,12 +227,12 @@ func (ob *Observer) compareTrees(ctx context.Context, snap *state.Snapshot) {
 	t.checks.Set(snap.Ensemble.UID, c)
 }
 
-// rest cancels the comparison and drops its result, except for the daily one.
+// rest cancels the comparison and drops its result, except for the daily one and the user's choice.
 func (c *treeCheck) rest() {
 	if c.running != nil {
 		c.running.cancel()
 	}
-	*c = treeCheck{daily: c.daily, lastEqual: c.lastEqual}
+	*c = treeCheck{daily: c.daily, lastEqual: c.lastEqual, accepted: c.accepted}
 }
 
 // forget cancels the comparisons of an ensemble and drops their results.

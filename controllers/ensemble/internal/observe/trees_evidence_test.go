@@ -86,6 +86,15 @@ func TestTrees_AnOverrideRefutesNoReport(t *testing.T) {
 		for range treeAttempts + 1 {
 			verdict(t, ob, all, restarted, accepting("zk-0"))
 		}
+		verdict(t, ob, all, restarted, accepting("zk-0"), awaitingRepair(1))
+		verdict(t, ob, all, accepting("zk-0"), startedAfterElection(1, time.Hour), awaitingRepair(2))
+		restarted = func(snap *state.Snapshot) {
+			startedAfterElection(1, time.Hour)(snap)
+			startedAfterElection(2, 2*time.Hour)(snap)
+		}
+		for range treeAttempts + 1 {
+			verdict(t, ob, all, restarted, accepting("zk-0"))
+		}
 		expectVerdict(t, ob, "known", all, restarted)
 		expectEvidence(t, ob, true)
 	})
@@ -120,7 +129,7 @@ func TestTrees_ADifferenceReopensAnOverriddenDispute(t *testing.T) {
 		defer ob.Forget("")
 		stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
 		for range treeAttempts + 1 {
-			verdict(t, ob, all, stored, accepting("zk-0"))
+			verdict(t, ob, all, stored, repairedFrom("zk-0"))
 		}
 		ob.Trees.Compare = seeingADifference(failing)
 		<-time.After(2 * treeRepeat)
@@ -137,8 +146,8 @@ func TestTrees_AnOverrideEndsTheWaitIfRestartsInterruptEveryComparison(t *testin
 		intervals []time.Duration
 	}{
 		{"uncompared suspect", []time.Duration{0, time.Minute, 10 * time.Minute, time.Second, time.Minute}},
-		{"known", []time.Duration{0, 10 * time.Minute, 3 * time.Minute, time.Hour}},
-		{"known", slices.Repeat([]time.Duration{90 * time.Second}, 7)},
+		{"known 1 2", []time.Duration{0, 10 * time.Minute, 3 * time.Minute, time.Hour}},
+		{"known 1 2", slices.Repeat([]time.Duration{90 * time.Second}, 7)},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ob, got := comparingWith(endless), ""

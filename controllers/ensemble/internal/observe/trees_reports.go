@@ -17,7 +17,7 @@ import (
 func (c *treeCheck) resume(status *v1alpha1.ZooKeeperEnsembleStatus, known bool) {
 	record, consistent := &status.Comparison, kube.ConditionIn(status.Conditions, v1alpha1.ConditionConsistent)
 	if !known {
-		c.unconfirmed, c.confirmed = record.UnconfirmedReports, record.DifferenceTime.Time
+		c.unconfirmed, c.confirmed, c.accepted = record.UnconfirmedReports, record.DifferenceTime.Time, record.AcceptedData
 		c.disputed = c.hasEvidence() && consistent.Reason != v1alpha1.ReasonNotCompared
 		// An earlier release leaves the reports in the status when it confirms them.
 		c.inherited = c.disputed || consistent.Status == metav1.ConditionFalse
@@ -32,7 +32,9 @@ func (c *treeCheck) resume(status *v1alpha1.ZooKeeperEnsembleStatus, known bool)
 func (c *treeCheck) hasEvidence() bool { return len(c.unconfirmed) > 0 || !c.confirmed.IsZero() }
 
 func (c *treeCheck) record() v1alpha1.ComparisonStatus {
-	return v1alpha1.ComparisonStatus{LastEqualTime: metav1.NewTime(c.lastEqual), DifferenceTime: metav1.NewTime(c.confirmed), UnconfirmedReports: c.unconfirmed}
+	return v1alpha1.ComparisonStatus{
+		LastEqualTime: metav1.NewTime(c.lastEqual), DifferenceTime: metav1.NewTime(c.confirmed), UnconfirmedReports: c.unconfirmed, AcceptedData: c.accepted,
+	}
 }
 
 // reportsWithdrawn reports whether a dispute rests only on reports, whose server processes still serve, and

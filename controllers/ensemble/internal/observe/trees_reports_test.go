@@ -27,6 +27,20 @@ func accepting(pod string) snapshotChange {
 	}
 }
 
+func awaitingRepair(i int) snapshotChange {
+	return func(snap *state.Snapshot) {
+		snap.Members[i].Health, snap.Members[i].Repair = plan.Down, plan.RepairRequested
+	}
+}
+
+// repairedFrom is the status after all members have copied the chosen one.
+func repairedFrom(pod string) snapshotChange {
+	return func(snap *state.Snapshot) {
+		accepting(pod)(snap)
+		snap.Ensemble.Status.Comparison.AcceptedData = v1alpha1.AcceptedDataStatus{Annotation: pod, Phase: v1alpha1.AcceptedDataApplied}
+	}
+}
+
 func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 	t.Parallel()
 	partial := treeResult("01 2", "01", treecompare.Missing)
@@ -88,10 +102,14 @@ func TestTrees_AnOverrideEndsTheWaitForAComparison(t *testing.T) {
 		expectVerdict(t, ob, "uncompared suspect", mismatching(2), accepting("zk-0"))
 		<-time.After(2 * overrideGrace)
 		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
-		expectVerdict(t, ob, "known 2", mismatching(2), accepting("zk-0"))
-		expectVerdict(t, ob, "known 2", accepting("zk-0")) // after an election, the digests show nothing at first
-		expectVerdict(t, ob, "known", accepting("zk-0"), startedAfterElection(2, time.Hour))
-		expectVerdict(t, ob, "uncompared", startedAfterElection(2, time.Hour))
+		expectVerdict(t, ob, "known 1 2", mismatching(2), accepting("zk-0"))
+		first, second := startedAfterElection(1, time.Hour), startedAfterElection(2, time.Hour)
+		expectVerdict(t, ob, "known 1 2", accepting("zk-0"), second) // a restart is no repair
+		expectVerdict(t, ob, "known 1 2", accepting("zk-0"), second, awaitingRepair(1))
+		expectVerdict(t, ob, "known 2", accepting("zk-0"), first, second)
+		expectVerdict(t, ob, "known 2", accepting("zk-0"), first, awaitingRepair(2))
+		expectVerdict(t, ob, "known", accepting("zk-0"), first)
+		expectVerdict(t, ob, "uncompared", first)
 	})
 }
 
@@ -107,7 +125,7 @@ func TestTrees_AnOverrideEndsTheWaitAfterAnExpiredResult(t *testing.T) {
 		expectVerdict(t, ob, "uncompared")
 		<-time.After(2 * overrideGrace)
 		expectVerdict(t, ob, "uncompared")
-		expectVerdict(t, ob, "known", accepting("zk-0"))
+		expectVerdict(t, ob, "known 1 2", accepting("zk-0"))
 	})
 }
 
@@ -157,7 +175,7 @@ func TestTrees_OnlyAComparisonClearsAConfirmedDifference(t *testing.T) {
 		}
 		stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
 		for range treeAttempts + 1 {
-			verdict(t, ob, all, stored, accepting("zk-0"))
+			verdict(t, ob, all, stored, repairedFrom("zk-0"))
 		}
 		if expectVerdict(t, ob, "known", all); !remembered() {
 			t.Fatal("an override without a comparison has cleared the difference")

@@ -96,7 +96,7 @@ func witnesses(snap *state.Snapshot, group []string) (count int) {
 }
 
 // equalTo returns the members that are not known to differ from one member. If the trees could not be compared,
-// only the digests show it.
+// only the digests show a difference, and they miss some.
 func equalTo(snap *state.Snapshot, accepted *state.Member) (equal []string) {
 	if result := snap.Data.Result; result != nil {
 		if name := accepted.LivePod.Name; hasUnlisted(result, name) {

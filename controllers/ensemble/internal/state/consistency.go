@@ -78,6 +78,9 @@ func (snap *Snapshot) Disputed() bool {
 
 // AcceptedMember returns the serving voter whose data the user has accepted, or nil.
 func (snap *Snapshot) AcceptedMember() *Member {
+	if snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataEnded {
+		return nil
+	}
 	uid, deadline, expires := strings.Cut(snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf], facts.UntilSeparator)
 	if expires {
 		if until, err := time.Parse(time.RFC3339, deadline); err != nil || snap.QueriedAt.After(until) {

@@ -72,7 +72,23 @@ func boundedComparison(c v1alpha1.ComparisonStatus) v1alpha1.ComparisonStatus {
 	kept = slices.CompactFunc(kept, func(a, b v1alpha1.DifferenceReport) bool { return a.Pod == b.Pod })
 	return v1alpha1.ComparisonStatus{
 		LastEqualTime: bounded(c.LastEqualTime), DifferenceTime: bounded(c.DifferenceTime), UnconfirmedReports: kept[:min(len(kept), maxMembers)],
+		AcceptedData: boundedAcceptedData(c.AcceptedData),
 	}
+}
+
+// boundedAcceptedData drops an unknown phase, and duplicate Pods.
+func boundedAcceptedData(a v1alpha1.AcceptedDataStatus) v1alpha1.AcceptedDataStatus {
+	if a.Phase != v1alpha1.AcceptedDataRepairing && a.Phase != v1alpha1.AcceptedDataApplied && a.Phase != v1alpha1.AcceptedDataEnded {
+		return v1alpha1.AcceptedDataStatus{}
+	}
+	var pods []string
+	for _, pod := range a.Pods {
+		pods = append(pods, boundedName(pod))
+	}
+	slices.Sort(pods)
+	pods = slices.Compact(pods)
+	a.Annotation, a.Pods = kube.Truncated(kube.Printable(a.Annotation), v1alpha1.MaxAcceptedAnnotation), pods[:min(len(pods), maxMembers)]
+	return a
 }
 
 // boundedServices sorts Services by name and drops invalid and duplicate entries.

@@ -34,6 +34,8 @@ func divergence(snap *state.Snapshot) string {
 	case snap.AnyMember(needsNewerAgent):
 		return fmt.Sprintf("The data of %s is incomplete or wrong. Do not delete Pods or files. The repair needs a rolling update, which keeps the right data; "+
 			"run: kubectl zk restart %s -n %s%s", podNames(snap, snap.Differs), snap.Ensemble.Name, snap.Ensemble.Namespace, evidence(snap))
+	case f.DataAccepted && snap.Data.Failure != "":
+		return "The data of " + podNames(snap, snap.Differs) + " cannot be compared with the data that you chose, and is replaced; " + repairAdvice(snap) + evidence(snap)
 	default:
 		return "The data of " + podNames(snap, snap.Differs) + " is incomplete or wrong; " + repairAdvice(snap) + evidence(snap)
 	}
@@ -148,6 +150,9 @@ func acceptInstructions(snap *state.Snapshot) string {
 	if result := snap.Data.Result; result != nil {
 		candidates = labelled("; no compared znode is missing on ", strings.Join(result.Complete, ", "))
 	}
+	if snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataEnded {
+		candidates = "; the earlier choice has ended, so to repeat it append ,until= and an RFC 3339 time" + candidates
+	}
 	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with %[4]s. "+
 		"Then, to continue with one voter's data and lose what it lacks or does not list: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
 		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf, workload.SaveCommand(e, "POD")) + candidates
@@ -184,7 +189,7 @@ func comparisonFailedMessage(snap *state.Snapshot, _ plan.Decision) string {
 // dataWarnings reports unprotected members, defects that no repair can fix, and an override that is in effect.
 func dataWarnings(snap *state.Snapshot) []string {
 	e, warnings := snap.Ensemble, replayWarnings(snap)
-	if m := snap.AcceptedMember(); m != nil {
+	if m := snap.AcceptedMember(); m != nil && snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataRepairing {
 		warnings = append(warnings, fmt.Sprintf("The data of %s replaces that of any member that differs. Fix: When the ensemble is Ready, run: kubectl annotate zke %s -n %s %s-",
 			m.LivePod.Name, e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf))
 	}
