@@ -179,7 +179,7 @@ func (r *Reconciler) ensureRequested(ctx context.Context, seen *observed, name, 
 		return v1alpha1.ReasonNoArchiver, "Waiting because spec.mode is Pause"
 	}
 	if seen.requestErr == nil { // after one failure, avoid waiting for more timeouts
-		seen.requestErr = r.requestBackup(ctx, seen.pod, name, request)
+		seen.requestErr = r.requestBackup(ctx, seen, name, request)
 	}
 	if seen.requestErr != nil {
 		return v1alpha1.ReasonNoArchiver, "Waiting because the archiver did not accept the request: " + kube.Line(seen.requestErr.Error())

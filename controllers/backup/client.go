@@ -8,13 +8,14 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"strconv"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract"
 )
@@ -43,12 +44,22 @@ func (r *Reconciler) fetchState(ctx context.Context, seen *observed) (state *con
 	return nil, fmt.Sprintf("the archiver does not respond on port %d of Pod %s", contract.Port, seen.pod.Name)
 }
 
-func (r *Reconciler) requestBackup(ctx context.Context, pod *corev1.Pod, name, request string) error {
-	_, err := r.request(ctx, pod, http.MethodPost, contract.BasesPath+"?"+url.Values{contract.BaseName: {name}, contract.BaseRequest: {request}}.Encode())
+// requestBackup sends a signed request, and keeps the nonce for the next one.
+func (r *Reconciler) requestBackup(ctx context.Context, seen *observed, name, request string) error {
+	secret, key := &corev1.Secret{}, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: workload.SuperuserName(seen.ensemble.Name)}
+	if _, err := r.FindLive(ctx, key, secret); err != nil {
+		return err
+	}
+	query := contract.BaseQuery(string(secret.Data[contract.Digest]), seen.state.Nonce, name, request)
+	nonce, err := r.request(ctx, seen.pod, http.MethodPost, contract.BasesPath+"?"+query.Encode())
+	seen.state.Nonce = string(nonce)
 	return err
 }
 
-var errNoAddress = errors.New("the Pod has no address")
+var (
+	errNoAddress    = errors.New("the Pod has no address")
+	errBadSignature = errors.New("its digest is not that of the superuser Secret; a new Secret reaches it within two minutes")
+)
 
 // request calls the archiver. It does not follow redirects, and limits the response size.
 func (r *Reconciler) request(ctx context.Context, pod *corev1.Pod, method, path string) ([]byte, error) {
@@ -66,6 +77,9 @@ func (r *Reconciler) request(ctx context.Context, pod *corev1.Pod, method, path 
 		return nil, err
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusForbidden {
+		return nil, errBadSignature
+	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return nil, fmt.Errorf("the archiver responded with %s", http.StatusText(response.StatusCode))
 	}

@@ -4,6 +4,6 @@
 // ZooKeeperBackups, starts a verification Job when one is due, and sets the BackedUp condition. The archiver takes and
 // deletes backups itself, so they continue while the operator is down.
 //
-// The controller is separate so that a store, archiver or Job cannot delay the ensemble controller. It never reads Secrets
-// or accesses a store.
+// The controller is separate so that a store, archiver or Job cannot delay the ensemble controller. It never accesses a
+// store, and reads only the superuser Secret, to sign its requests.
 package backup

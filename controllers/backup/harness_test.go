@@ -66,6 +66,7 @@ type harness struct {
 	writes    []string        // the reconciler's write requests
 	refused   string          // if set, writes with this prefix are forbidden
 	state     *contract.State // the archiver's response; nil if it is unreachable
+	digest    string          // which the archiver has mounted
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)
@@ -277,9 +278,15 @@ func (h *harness) answer(r *http.Request) (*http.Response, error) {
 	}
 	w := httptest.NewRecorder()
 	if r.Method == http.MethodPost && r.URL.Path == contract.BasesPath {
-		h.state.Wishes = append(h.state.Wishes, contract.Wish{Name: r.URL.Query().Get(contract.BaseName), Request: r.URL.Query().Get(contract.BaseRequest)})
+		wish := contract.Wish{Name: r.URL.Query().Get(contract.BaseName), Request: r.URL.Query().Get(contract.BaseRequest)}
+		if r.URL.RawQuery != contract.BaseQuery(h.digest, h.state.Nonce, wish.Name, wish.Request).Encode() {
+			w.WriteHeader(http.StatusForbidden)
+			return w.Result(), nil
+		}
+		h.state.Wishes, h.state.Nonce = append(h.state.Wishes, wish), h.state.Nonce+"next"
 		w.WriteHeader(http.StatusAccepted)
-		return w.Result(), nil
+		_, err := w.WriteString(h.state.Nonce)
+		return w.Result(), err
 	}
 	err := json.NewEncoder(w).Encode(h.state)
 	return w.Result(), err

@@ -63,7 +63,8 @@ func BenchmarkArchive(b *testing.B) {
 	b.ReportMetric(oldest.Seconds(), "max-lag-s")
 
 	began, asked := time.Now(), lasting(0)
-	response, err := http.Post("http://"+r.address+contract.BasesPath+"?name=measured", "", nil)
+	query := contract.BaseQuery(agentapi.SuperuserDigest(password), r.state().Nonce, "measured", "")
+	response, err := http.Post("http://"+r.address+contract.BasesPath+"?"+query.Encode(), "", nil)
 	require.NoError(a, err)
 	require.NoError(a, response.Body.Close())
 	report("during a base", write(func() bool {

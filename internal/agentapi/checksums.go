@@ -9,7 +9,7 @@ package agentapi
 const ChecksumsPath = "/checksums/"
 
 // ChecksumsSignature keeps strangers from occupying the tunnels, which also need the superuser's password.
-func ChecksumsSignature(digest string) string { return sign(digest, ChecksumsPath) }
+func ChecksumsSignature(digest string) string { return Sign(digest, ChecksumsPath) }
 
 // ChecksumBuckets is the number of buckets that a server divides the paths into.
 const ChecksumBuckets = 1 << 16

@@ -48,7 +48,7 @@ type Stall struct {
 const RestartPath = "/restart/"
 
 // RestartSignature is valid for one stall of one server.
-func RestartSignature(digest, nonce string) string { return sign(digest, nonce+"\n"+RestartPath) }
+func RestartSignature(digest, nonce string) string { return Sign(digest, nonce+"\n"+RestartPath) }
 
 func (p *Progress) sanitize() {
 	s := &p.Stall

@@ -56,7 +56,7 @@ type RepairCommand struct {
 // SignRepair returns a command for one Pod. The key is the [SuperuserDigest], which both
 // sides know, so that no secret crosses the network.
 func SignRepair(digest, podUID string, action RepairAction, nonce string) RepairCommand {
-	return RepairCommand{Action: action, Nonce: nonce, Signature: sign(digest, podUID+"\n"+string(action)+"\n"+nonce)}
+	return RepairCommand{Action: action, Nonce: nonce, Signature: Sign(digest, podUID+"\n"+string(action)+"\n"+nonce)}
 }
 
 // Verify reports whether the command was signed with this digest for this Pod.

@@ -13,10 +13,11 @@ const SkipShutdownDelayPath = "/skip-shutdown-delay/"
 
 // ShutdownSignature is valid for one Pod. It needs no nonce, because a repeated request changes nothing.
 func ShutdownSignature(digest, podUID string) string {
-	return sign(digest, podUID+"\n"+SkipShutdownDelayPath)
+	return Sign(digest, podUID+"\n"+SkipShutdownDelayPath)
 }
 
-func sign(digest, text string) string {
+// Sign authenticates a text with the [SuperuserDigest]. The text must name the kind of request.
+func Sign(digest, text string) string {
 	mac := hmac.New(sha256.New, []byte(strings.TrimSpace(digest))) // an edited Secret may end in a newline
 	mac.Write([]byte(text))
 	return hex.EncodeToString(mac.Sum(nil))

@@ -7,6 +7,7 @@ package archiver
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -89,6 +90,7 @@ type Archiver struct {
 	leads        bool          // a leader responded to the last poll
 	behind       time.Time     // since when committed transactions are waiting to be stored
 	baseRequests []request
+	nonce        string // with which the next of them is signed
 	problems     map[job]contract.Problem
 	stored       int64
 	gaps         int64         // how many a base has closed
@@ -114,7 +116,7 @@ func New(o Options) (*Archiver, error) {
 		Options: o, archive: archive.Of(o.Store, o.Config.Ensemble), members: link.Members{Hosts: o.Config.Servers},
 		wake: make(chan struct{}, 1), unproved: map[string]bool{}, problems: map[job]contract.Problem{},
 		corrupt: map[string]archive.Object{}, shipped: map[job]archive.Chains{}, sizes: sizes{segments: map[string]segmentSize{}},
-		limits: limits{logBytes: minLogBytes, segments: maxSegments, auditBytes: auditBytes},
+		limits: limits{logBytes: minLogBytes, segments: maxSegments, auditBytes: auditBytes}, nonce: rand.Text(),
 	}
 	if o.Config.Servers == "" {
 		return nil, errors.New("the configuration lists no servers")

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -485,11 +484,7 @@ func TestABaseDelaysNoTransaction(t *testing.T) {
 func TestOnDemandBases(t *testing.T) {
 	w := newFixture(t)
 	w.config.Continuous = false
-	baseRequest := func(a *Archiver, name string) int {
-		answer := httptest.NewRecorder()
-		a.Handler().ServeHTTP(answer, httptest.NewRequest(http.MethodPost, contract.BasesPath+"?name="+name, nil))
-		return answer.Code
-	}
+	baseRequest := func(a *Archiver, name string) int { return post(a, signed(a, name, "")).Code }
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	h := w.leader.Write(2)

@@ -3,8 +3,6 @@ package archiver
 import (
 	"fmt"
 	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +21,7 @@ func TestAReusedNameGetsANewBase(t *testing.T) {
 	for i, id := range []string{"", "bbbbbbbb", "aaaaaaaa"} { // earlier operators send no ID
 		h := w.leader.Write(2)
 		for range 2 { // the operator repeats a request after a restart
-			r.Handler().ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, contract.BasesPath+"?name=reused&request="+id, nil))
+			post(r.Archiver, signed(r.Archiver, "reused", id))
 			if b := w.has(r, h).Bases; len(b) != i+2 || b[0].Name != "reused" || b[0].Request != id || b[0].Superseded || b[1].Superseded != (i > 0) {
 				t.Fatalf("after the request %q: %+v", id, b)
 			}

@@ -2,7 +2,10 @@ package archiver
 
 import (
 	"cmp"
+	"crypto/hmac"
+	"crypto/rand"
 	"encoding/json"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,19 +24,40 @@ func (a *Archiver) Handler() http.Handler {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(a.State()) // fails only if the client has disconnected
 	})
-	mux.HandleFunc("POST "+contract.BasesPath, func(w http.ResponseWriter, r *http.Request) {
-		switch name, id := r.URL.Query().Get(contract.BaseName), r.URL.Query().Get(contract.BaseRequest); {
-		case !archive.IsName(name):
-			http.Error(w, "the name is not valid for a base backup", http.StatusBadRequest)
-		case id != "" && !archive.IsRequest(id):
-			http.Error(w, "the request must be eight hexadecimal digits", http.StatusBadRequest)
-		case !a.enqueue(request{name, id}):
-			http.Error(w, "too many base backups are requested", http.StatusTooManyRequests)
-		default:
-			w.WriteHeader(http.StatusAccepted)
-		}
-	})
+	mux.HandleFunc("POST "+contract.BasesPath, a.requestBase)
 	return mux
+}
+
+// requestBase handles [contract.BasesPath].
+func (a *Archiver) requestBase(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	wanted := request{query.Get(contract.BaseName), query.Get(contract.BaseRequest)}
+	switch nonce, signed := a.useNonce(wanted, query.Get(contract.BaseSignature)); {
+	case !signed:
+		http.Error(w, "the signature does not match the superuser digest and the current nonce", http.StatusForbidden)
+	case !archive.IsName(wanted.name):
+		http.Error(w, "the name is not valid for a base backup", http.StatusBadRequest)
+	case wanted.id != "" && !archive.IsRequest(wanted.id):
+		http.Error(w, "the request must be eight hexadecimal digits", http.StatusBadRequest)
+	case !a.enqueue(wanted):
+		http.Error(w, "too many base backups are requested", http.StatusTooManyRequests)
+	default:
+		w.WriteHeader(http.StatusAccepted)
+		_, _ = io.WriteString(w, nonce) // the state has it too
+	}
+}
+
+// useNonce replaces the nonce if a request is signed with it, so that the request cannot be replayed.
+func (a *Archiver) useNonce(r request, signature string) (next string, signed bool) {
+	digest := a.Client.Digest()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	want := contract.BaseQuery(digest, a.nonce, r.name, r.id).Get(contract.BaseSignature)
+	if digest == "" || !hmac.Equal([]byte(signature), []byte(want)) {
+		return "", false
+	}
+	a.nonce = rand.Text()
+	return a.nonce, true
 }
 
 // enqueue has a base taken, unless the request has one. It is false while too many requests are open.
@@ -55,7 +79,7 @@ func (a *Archiver) enqueue(r request) bool {
 func (a *Archiver) State() contract.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := contract.State{PodUID: a.PodUID, Listed: !a.surveyed.IsZero(), Problem: a.mostSevere(), StoreErrors: a.Store.Errors(), StoredBytes: a.stored}
+	s := contract.State{PodUID: a.PodUID, Nonce: a.nonce, Listed: !a.surveyed.IsZero(), Problem: a.mostSevere(), StoreErrors: a.Store.Errors(), StoredBytes: a.stored}
 	if newest := a.newest(); newest.Zxid != 0 {
 		s.Zxid, s.Time = newest.Zxid.String(), newest.Time
 	}

@@ -1,7 +1,7 @@
 // Package contract is the interface between the operator and the archiver: commands, flags, configuration, mounts and
 // responses.
 //
-// It imports only the standard library, except to sanitize text.
+// It imports only the standard library, except to sanitize and sign text.
 package contract
 
 // Program is the archiver's file name, at the root of the operator's image.
@@ -74,9 +74,10 @@ const Port = 8079
 const (
 	StatePath = "/state"  // GET: a [State]
 	ReadyPath = "/readyz" // GET: 200 while the program runs, whatever the store does
-	// BasesPath takes a POST with [BaseName] that requests a base. It responds immediately: 202, 400 for a name that is
-	// invalid in Kubernetes or longer than [NameLimit], or 429 if too many requests are pending. Requests are lost with
-	// the Pod, so repeat one until [State] has the base.
+	// BasesPath takes a POST with a [BaseQuery] that requests a base. It responds immediately: 202 with the next
+	// [State.Nonce] as the body, 403 for a wrong signature, 400 for a name that is invalid in Kubernetes or longer than
+	// [NameLimit], or 429 if too many requests are pending. Requests are lost with the Pod, so repeat one until [State]
+	// has the base.
 	BasesPath = "/bases"
 	BaseName  = "name"
 )

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -42,6 +43,8 @@ type Problem struct {
 type State struct {
 	// PodUID is the Pod that answers.
 	PodUID string `json:"podUID"`
+	// Nonce is for the next [BaseQuery].
+	Nonce string `json:"nonce,omitempty"`
 	// Listed means that the store has been listed, so Bases is valid.
 	Listed bool `json:"listed,omitempty"`
 	// Checking means that the first integrity check of the newest chain has not finished, or that
@@ -158,6 +161,15 @@ type Base struct {
 // request. Each request gets its own base, even if the name was used before.
 const BaseRequest = "request"
 
+// BaseSignature is the parameter of [BasesPath] that proves knowledge of the superuser's digest.
+const BaseSignature = "signature"
+
+// BaseQuery returns the parameters of a request for a base. They contain no secret, and are valid once.
+func BaseQuery(digest, nonce, name, request string) url.Values {
+	signature := agentapi.Sign(digest, strings.Join([]string{BasesPath, nonce, name, request}, "\n"))
+	return url.Values{BaseName: {name}, BaseRequest: {request}, BaseSignature: {signature}}
+}
+
 // Wish is a pending request for a base.
 type Wish struct {
 	Name    string `json:"name"`
@@ -180,7 +192,7 @@ func Parse(answer []byte) (*State, error) {
 	if err := json.Unmarshal(answer, &s); err != nil {
 		return nil, err
 	}
-	clean(&s.PodUID, &s.Zxid, &s.Damage, &s.Warning, &s.OldestZxid)
+	clean(&s.PodUID, &s.Nonce, &s.Zxid, &s.Damage, &s.Warning, &s.OldestZxid)
 	s.Earlier = slices.Clone(s.Earlier[:min(len(s.Earlier), EarlierLimit)])
 	for i := range s.Earlier {
 		clean(&s.Earlier[i].UID)
