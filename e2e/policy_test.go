@@ -73,6 +73,7 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 		memberLabel := fmt.Sprintf("%q: %q", v1alpha1.LabelEnsemble, zk.Name)
 		reaches(clientLabel, "2181 7000")
 		reaches(memberLabel, "2181 2888 3888 7000 8079")
+		reaches(fmt.Sprintf("%q: %q", v1alpha1.LabelShellOf, zk.Name), "2181 7000 8077")
 		reaches(`"app.kubernetes.io/name": "zookeeper-operator"`, "7000") // in another namespace than the operator's
 
 		company := zk.createCA(ctx)

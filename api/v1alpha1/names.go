@@ -46,8 +46,8 @@ const AnnotationSkipPodCheck = "zkensemble.dev/skip-pod-check"
 const AnnotationDiscardUnsavedData = "zkensemble.dev/discard-unsaved-data"
 
 // AnnotationAcceptDataOf is set by a user on an ensemble whose members differ or cannot be compared. The value is
-// the UID of a voter's Pod. Members that differ from that voter are repaired, and lose what only they have. The
-// operator never writes it, and it has no effect once that Pod is gone.
+// the UID of a voter's Pod. Members that may differ from that voter are repaired, and lose what only they have. The
+// operator never writes it. It has no effect once that Pod is gone, or after [AcceptedDataEnded].
 const AnnotationAcceptDataOf = "zkensemble.dev/accept-data-of"
 
 // AnnotationIgnoreEarlierBackups on an ensemble abandons the backups of earlier ensembles with its
@@ -97,7 +97,7 @@ const (
 	QuorumPort   int32 = 2888 // followers and observers talk to the leader
 	ElectionPort int32 = 3888 // voters elect the leader
 	AgentPort    int32 = 8079 // probes, and the operator's requests to the agent
-	TunnelPort   int32 = 8077 // the operator's tunnel to a server that uses client TLS
+	TunnelPort   int32 = 8077 // the superuser's tunnel to the server
 	MetricsPort  int32 = 7000 // the agent's Prometheus metrics
 	// HandoverQuorumPort is the quorum port of a member after every other
 	// handover of its leadership.

@@ -128,6 +128,21 @@ func TestTheLeaderIsReachedThroughItsTunnelIfItHasOne(t *testing.T) {
 	}
 }
 
+func TestTheLeaderIsReachedThroughItsTunnelWithoutClientTLS(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.must(h.admin.Delete(t.Context(), h.pod))
+	h.pod.ResourceVersion, h.pod.Spec.Containers[0].Env = "", []corev1.EnvVar{{Name: agentapi.EnvTunnel, Value: ":8077"}}
+	h.create(h.pod)
+	h.pod.Status.PodIP = h.members.Host(1)
+	h.must(h.admin.Status().Update(t.Context(), h.pod))
+	h.members.SetAgent(1, &agentapi.State{PodUID: string(h.pod.UID)})
+	h.isReady(h.declare("orders", "path: $, "+forAll))
+	if want := h.members.Host(1) + ":8077 secret"; h.logins[0] != want {
+		t.Errorf("the login is %q, want %q", h.logins[0], want)
+	}
+}
+
 func TestAnotherOperatorsEnsembleIsIgnored(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

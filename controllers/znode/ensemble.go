@@ -118,14 +118,11 @@ func (r *Reconciler) findLeader(ctx context.Context, e *ensemble, voters *appsv1
 		e.blocked = failed(v1alpha1.ReasonEnsembleNotReady, "Cannot connect to the leader %s: %s. Retrying", e.Status.Leader, why)
 		return nil
 	}
-	port, connect := v1alpha1.ClientPort, connectTo
-	if workload.AccessOf(&pod.Spec).TLS {
-		port = v1alpha1.TunnelPort
-	}
+	connect := connectTo
 	if r.connect != nil {
 		connect = r.connect
 	}
-	session := connect(addressOf(pod, port), password)
+	session := connect(addressOf(pod, workload.SuperuserPort(&pod.Spec)), password)
 	e.enforcesQuotas = enforces
 	e.open = func(ctx context.Context, do func(tree) error) error {
 		if why := checkIdentity(ctx, pod); why != "" { // the Pod may have been replaced since the last session

@@ -35,7 +35,7 @@ func Command(ctx context.Context, args []string) int {
 	case len(args) > 0 && args[0] == agentapi.Run:
 		return runMember(ctx, args[1:])
 	case len(args) > 0 && args[0] == agentapi.Client:
-		return fail(runClient(args[1:]))
+		return clientExitCode(runClient(ctx, args[1:]))
 	case len(args) == 2 && args[0] == agentapi.Compare:
 		return runComparison(ctx, args[1])
 	default:

@@ -71,7 +71,7 @@ func parseConfig(args []string) (c Config, err error) {
 }
 
 func (c *Config) addFlags(flags *flag.FlagSet) {
-	flags.StringVar(&c.tunnelAddr, agentapi.FlagTunnel, "", "address of the operator's tunnel to the server")
+	flags.StringVar(&c.tunnelAddr, agentapi.FlagTunnel, os.Getenv(agentapi.EnvTunnel), "address of the operator's tunnel to the server")
 	flags.StringVar(&c.requiredAuth, agentapi.FlagRequire, "", "authentication schemes, of which a client must use one, such as sasl,x509")
 	flags.StringVar(&c.sasl, agentapi.FlagSASL, "", "SASL authentication of clients: users or kerberos")
 	flags.StringVar(&c.principal, agentapi.FlagPrincipal, "", "Kerberos principal of the server")

@@ -13,7 +13,7 @@ const (
 	ElectionPort = 3888 // voters elect the leader
 	HandoverPort = 2889 // the quorum port of a server that has handed over
 	AgentPort    = 8079 // probes and the operator's queries
-	TunnelPort   = 8077 // the operator's tunnel to a server with client TLS
+	TunnelPort   = 8077 // the superuser's tunnel to the server
 	MetricsPort  = 7000 // Prometheus metrics
 	BackupPort   = 8078 // backups; loopback only, for "kubectl port-forward"
 	ArchivePort  = 8076 // the archiver and a restore, with [FlagArchive]; mutual TLS

@@ -72,7 +72,11 @@ const (
 const (
 	FlagCertificate = "certificate" // create a [ClientPair] from [ClientTLSDir]
 	FlagUser        = "user"        // make a [JAAS] for this user of [SASLDir]
+	FlagRelayTo     = "relay-to"    // relay the client's connections from the loopback to the tunnels at this HOST:PORT
 )
+
+// EnvSuperuserPassword has the password for [FlagRelayTo].
+const EnvSuperuserPassword = "SUPERUSER_PASSWORD" //nolint:gosec // This is the name of a variable.
 
 // Flags that the operator passes to the command [Run].
 const (
@@ -97,6 +101,9 @@ const (
 	SASLUsers    = "users"
 	SASLKerberos = "kerberos"
 )
+
+// EnvTunnel is the default of [FlagTunnel]. That flag is passed only with client TLS, because operators take it for the sign of that.
+const EnvTunnel = "ZK_AGENT_TUNNEL"
 
 // Environment variables that identify the Pod.
 const (

@@ -46,6 +46,25 @@ func AccessOf(pod *corev1.PodSpec) zkconfig.ClientAccess {
 	return access
 }
 
+func tunnelAddress() string { return fmt.Sprintf(":%d", agentapi.TunnelPort) }
+
+// AlwaysTunnels reports whether a Pod's agent serves the tunnel even without client TLS, and relays for a shell. Those of 0.3.0 do neither.
+func AlwaysTunnels(pod *corev1.PodSpec) bool {
+	return slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool { return slices.ContainsFunc(c.Env, SetsTunnel) })
+}
+
+// SetsTunnel reports whether a variable is the one that [AlwaysTunnels] reads.
+func SetsTunnel(v corev1.EnvVar) bool { return v.Name == agentapi.EnvTunnel }
+
+// SuperuserPort returns the only port of a member to which the superuser's password may be sent. A caller must not
+// try another after a failure, which anyone on the network can cause.
+func SuperuserPort(pod *corev1.PodSpec) int32 {
+	if AlwaysTunnels(pod) || AccessOf(pod).TLS {
+		return v1alpha1.TunnelPort
+	}
+	return v1alpha1.ClientPort
+}
+
 // WantsCertificates reports whether the spec requires client certificates.
 func WantsCertificates(e *v1alpha1.ZooKeeperEnsemble) bool {
 	clients := secureClients(e)
@@ -78,9 +97,9 @@ func addFlag(server *corev1ac.ContainerApplyConfiguration, flag, value string) {
 // addAccess configures the agent's client access flags and ports.
 func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	server, auth := &spec.Containers[0], &in.Ensemble.Spec.Authentication
+	server.WithPorts(containerPort(tunnelPort, agentapi.TunnelPort))
 	if WantsClientTLS(in.Ensemble) {
-		addFlag(server, agentapi.FlagTunnel, fmt.Sprintf(":%d", agentapi.TunnelPort))
-		server.WithPorts(containerPort(tunnelPort, agentapi.TunnelPort))
+		addFlag(server, agentapi.FlagTunnel, tunnelAddress())
 	}
 	if in.Access.TLSOnly {
 		addFlag(server, agentapi.FlagTLSOnly, "true")

@@ -47,7 +47,9 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 			WithPodSelector(metav1ac.LabelSelector().
 				WithMatchLabels(map[string]string{OperatorLabel: OperatorName}))))
 	}
-	rules = append(rules, ingress(tunnelPort).WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(shells(e.Name))))
+	if !in.Spreads {
+		rules = append(rules, ingress(tunnelPort).WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(shells(e.Name))))
+	}
 	if in.Source.isSelectable() {
 		rules = append(rules, sourceIngress(in.Source))
 	}

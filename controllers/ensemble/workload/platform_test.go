@@ -133,6 +133,7 @@ func TestTheNetworkPolicyAdmitsAmbientTraffic(t *testing.T) {
 	const probes = "169.254.7.127/32 fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"
 	clients := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: labels.Set{"app": "kafka"}}}}
 	const own = "zkensemble.dev/ensemble=zk app.kubernetes.io/name=zookeeper-operator zkensemble.dev/archive-of=zk"
+	withShell := strings.Replace(own, "operator ", "operator zkensemble.dev/shell-of=zk ", 1)
 	for name, c := range map[string]struct {
 		mesh    v1alpha1.ServiceMesh
 		clients []networkingv1.NetworkPolicyPeer
@@ -141,7 +142,7 @@ func TestTheNetworkPolicyAdmitsAmbientTraffic(t *testing.T) {
 	}{
 		"no mesh":          {v1alpha1.ServiceMeshDisabled, nil, false, nil},
 		"all clients":      {v1alpha1.ServiceMeshAmbient, nil, false, []string{"", probes}},
-		"named clients":    {v1alpha1.ServiceMeshAmbient, clients, false, []string{own + " app=kafka zkensemble.dev/shell-of=zk", probes}},
+		"named clients":    {v1alpha1.ServiceMeshAmbient, clients, false, []string{withShell + " app=kafka zkensemble.dev/shell-of=zk", probes}},
 		"during a restore": {v1alpha1.ServiceMeshAmbient, clients, true, []string{own, probes}},
 	} {
 		in := input(backedUp, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.ServiceMesh, s.Network.Clients = c.mesh, c.clients })

@@ -219,6 +219,7 @@ func environment(in Input) ([]*corev1ac.EnvVarApplyConfiguration, error) {
 		corev1ac.EnvVar().WithName(jvmFlagsVar).WithValue(strings.Join(flags, " ")),
 		corev1ac.EnvVar().WithName("ZK_SERVER_HEAP").WithValue(fmt.Sprint(heapMiB(e))),
 		corev1ac.EnvVar().WithName("ZOO_LOG_DIR").WithValue(agentapi.ServerLogDir),
+		corev1ac.EnvVar().WithName(agentapi.EnvTunnel).WithValue(tunnelAddress()),
 	}
 	if !slices.ContainsFunc(e.Spec.Pod.Env, func(v corev1.EnvVar) bool { return v.Name == jmxDisable }) {
 		env = append(env, corev1ac.EnvVar().WithName(jmxDisable).WithValue("true"))

@@ -12,7 +12,6 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/internal/format"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/observe"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
@@ -153,7 +152,12 @@ func (x *Executor) compare(ctx context.Context, snap *state.Snapshot, progress p
 
 func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, password string, sourcePorts map[string]int32, progress progressFunc) (*treecompare.Result, error) {
 	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
-		addr, err := x.Cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: x.Namespace, Name: pod}, cmp.Or(sourcePorts[pod], v1alpha1.ClientPort))
+		key := client.ObjectKey{Namespace: x.Namespace, Name: pod}
+		port, isSource := sourcePorts[pod]
+		if !isSource {
+			return x.Cluster.DialSuperuser(ctx, key, password)
+		}
+		addr, err := x.Cluster.Pods.PortForward(ctx, key, port)
 		if err != nil {
 			return nil, err
 		}

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"io"
+	"net"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -28,6 +29,7 @@ type API interface {
 	client.Client
 	GetIfExists(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error)
 	SuperuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (string, error)
+	DialSuperuser(ctx context.Context, member client.ObjectKey, password string) (net.Conn, error)
 	WaitForPod(ctx context.Context, out io.Writer, key client.ObjectKey) error
 	CompareTrees(
 		ctx context.Context, forwarded *zkclient.Client, servers []treecompare.Member, sourcePorts map[string]int32, o treecompare.Options, note func(string),

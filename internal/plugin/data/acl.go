@@ -72,7 +72,7 @@ func newACLEditCommand(s cli.Streams, connect kube.Connector, verb, summary stri
 		}
 		leader := client.ObjectKey{Namespace: e.Namespace, Name: cmp.Or(e.Status.Leader, workload.PodName(e.Name, 0))}
 		servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
-			return dialSession(ctx, c, leader, password)
+			return c.DialSuperuser(ctx, leader, password)
 		}}
 		reader := servers.NewReader(ctx, leader.Name, password)
 		defer reader.Close()

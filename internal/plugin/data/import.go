@@ -167,27 +167,6 @@ func (o *importOptions) write(ctx context.Context, s cli.Streams, c *kube.Cluste
 	return nil
 }
 
-// dialSession connects to the server in a Pod. A server that requires authentication rejects the superuser
-// on its client port, so like the operator it prefers the agent's tunnel. Each connection has its own
-// port-forward, because an error on one closes all that share it.
-func dialSession(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, password string) (net.Conn, error) {
-	if addr, err := c.Pods.PortForward(ctx, pod, v1alpha1.TunnelPort); err == nil {
-		if conn, err := tunnel.Dial(ctx, addr, password, tunnel.Session); err == nil {
-			return conn, nil
-		}
-	}
-	return dialPort(ctx, c, pod, v1alpha1.ClientPort)
-}
-
-// dialPort connects to a Pod through a port-forward that lasts until ctx ends.
-func dialPort(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, port int32) (net.Conn, error) {
-	addr, err := c.Pods.PortForward(ctx, pod, port)
-	if err != nil {
-		return nil, err
-	}
-	return new(net.Dialer).DialContext(ctx, "tcp", addr)
-}
-
 // applyWrites sends writes to the leader.
 func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
 	password, err := c.SuperuserPassword(ctx, e)
@@ -196,7 +175,7 @@ func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha
 	}
 	leader := client.ObjectKey{Namespace: e.Namespace, Name: cmp.Or(e.Status.Leader, workload.PodName(e.Name, 0))}
 	servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
-		return dialSession(ctx, c, leader, password)
+		return c.DialSuperuser(ctx, leader, password)
 	}}
 	maxBuffer := int(workload.ConfigOf(e).Limits().MaxBuffer)
 	done, err := servers.Write(ctx, leader.Name, password, writes, maxBuffer, countProgress(s, len(writes), "writes applied"))

@@ -88,9 +88,9 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 	servers := &zkclient.Client{Dial: func(ctx context.Context, pod string, purpose tunnel.Purpose) (net.Conn, error) {
 		key := client.ObjectKey{Namespace: e.Namespace, Name: pod}
 		if purpose == tunnel.Checksums {
-			return dialPort(ctx, c, key, v1alpha1.AgentPort)
+			return c.DialPod(ctx, key, v1alpha1.AgentPort)
 		}
-		return dialSession(ctx, c, key, password)
+		return c.DialSuperuser(ctx, key, password)
 	}}
 	result, err := c.CompareTrees(ctx, servers, members, nil, treecompare.Options{
 		Password: password, MaxDifferences: o.limit, MaxMemory: verifyMemory, Progress: verifyProgress(s),

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/tunnel"
 )
 
 // ErrAgentUnreachable means that no agent responded on the backup port.
@@ -38,6 +40,30 @@ func (c *Cluster) SuperuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEn
 		return "", fmt.Errorf("read the superuser password: %w", err)
 	}
 	return string(secret.Data[workload.SuperuserPasswordKey]), nil
+}
+
+// DialSuperuser opens a connection on which the superuser can log in to a member's server.
+func (c *Cluster) DialSuperuser(ctx context.Context, member client.ObjectKey, password string) (net.Conn, error) {
+	pod := &corev1.Pod{}
+	if err := c.Get(ctx, member, pod); err != nil {
+		return nil, err
+	}
+	port := workload.SuperuserPort(&pod.Spec)
+	conn, err := c.DialPod(ctx, member, port)
+	if err != nil || port != v1alpha1.TunnelPort {
+		return conn, err
+	}
+	return tunnel.Open(ctx, conn, password, tunnel.Session)
+}
+
+// DialPod connects to a Pod through a port-forward that lasts until ctx ends. Each connection has its own,
+// because an error on one closes all that share it.
+func (c *Cluster) DialPod(ctx context.Context, pod client.ObjectKey, port int32) (net.Conn, error) {
+	addr, err := c.Pods.PortForward(ctx, pod, port)
+	if err != nil {
+		return nil, err
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
 }
 
 // AgentClient sends requests to the backup port of an ensemble's members, as the superuser.

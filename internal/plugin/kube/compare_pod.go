@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net"
-	"slices"
 	"strconv"
 	"time"
 
@@ -51,7 +50,7 @@ func (j *comparisonJob) start(ctx context.Context, members []treecompare.Member,
 			return err
 		}
 		if !m.Anonymous {
-			member, s.port = s.pod, superuserPort(s.pod)
+			member, s.port = s.pod, workload.SuperuserPort(&s.pod.Spec)
 		}
 		m.Addr, m.AgentAddr = net.JoinHostPort(workload.AddressOf(s.pod), strconv.Itoa(int(s.port))), ""
 		job.Members, j.servers = append(job.Members, m), append(j.servers, s)
@@ -68,15 +67,6 @@ func (j *comparisonJob) start(ctx context.Context, members []treecompare.Member,
 	j.pod = pod
 	j.admit(ctx)
 	return nil
-}
-
-// superuserPort prefers the agent's tunnel, because a member that has one may refuse plaintext.
-func superuserPort(member *corev1.Pod) int32 {
-	isTunnel := func(p corev1.ContainerPort) bool { return p.ContainerPort == v1alpha1.TunnelPort }
-	if slices.ContainsFunc(member.Spec.Containers, func(c corev1.Container) bool { return slices.ContainsFunc(c.Ports, isTunnel) }) {
-		return v1alpha1.TunnelPort
-	}
-	return v1alpha1.ClientPort
 }
 
 // container prefers the operator's agent, because that of a member can be much older. member may be nil.

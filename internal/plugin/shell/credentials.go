@@ -20,6 +20,9 @@ const (
 	superuserFlag   = "superuser"
 )
 
+// trustedDir has the members' certificate.
+const trustedDir = "/trusted"
+
 // identity names the credentials of a shell. The plugin never reads them: the kubelet mounts them into the
 // Pod.
 type identity struct {
@@ -39,6 +42,9 @@ func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec)
 		return fmt.Errorf("%s does not request client certificates: omit --%s, or set spec.tls.client.clientCAs", e.Name, certificateFlag)
 	case id.user != "" && !users:
 		return fmt.Errorf("%s has no SASL passwords: omit --%s, or set spec.authentication.sasl.usersSecretName", e.Name, userFlag)
+	case id.usesTunnel(e, members) && !workload.AlwaysTunnels(members):
+		return fmt.Errorf("the members of %s have an earlier agent, to which --%s would send the password in plain text: "+
+			"let the operator update them first; kubectl zk why %[1]s shows what the update waits for", e.Name, superuserFlag)
 	case id.certificate != "":
 		return nil // a certificate is enough wherever one is accepted
 	}
@@ -78,6 +84,11 @@ func (id identity) usesTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpe
 	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || id.certificate != "" || protects)
 }
 
+// usesTunnel reports whether the shell needs the agents' tunnel to protect the superuser's password.
+func (id identity) usesTunnel(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
+	return id.superuser && !id.usesTLS(e, members)
+}
+
 // shellPod is the Pod of a shell under construction.
 type shellPod struct {
 	corev1.PodSpec
@@ -87,29 +98,31 @@ type shellPod struct {
 // configureClient adds TLS settings and credentials to the Pod, and returns the command that starts the
 // shell.
 func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
-	port := v1alpha1.ClientPort
-	if id.usesTLS(e, members) {
+	host, port, tunnels := e.Name, v1alpha1.ClientPort, id.usesTunnel(e, members)
+	if tunnels {
+		host = "127.0.0.1" // where the agent relays
+	} else if id.usesTLS(e, members) {
 		// The shell trusts the certificates in the members' tls.crt, whatever names they have.
 		port = v1alpha1.SecurePort
-		p.mount("trusted", "/trusted", corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+		p.mount("trusted", trustedDir, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
 			SecretName: workload.CertificateSecretName(e), Items: []corev1.KeyToPath{{Key: corev1.TLSCertKey, Path: "servers.pem"}},
 		}})
 		p.jvm = append(p.jvm, "-Dzookeeper.client.secure=true", "-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty",
-			"-Dzookeeper.ssl.trustStore.location=/trusted/servers.pem", "-Dzookeeper.ssl.hostnameVerification=false")
+			"-Dzookeeper.ssl.trustStore.location="+trustedDir+"/servers.pem", "-Dzookeeper.ssl.hostnameVerification=false")
 	}
 	var command []string
-	if id.certificate != "" || id.user != "" {
+	if id.certificate != "" || id.user != "" || tunnels {
 		command = p.mountCredentials(e, members, id)
 	}
 	if id.superuser {
-		command = append(command, p.authenticateAsSuperuser(e.Name)...)
+		command = append(command, p.authenticateAsSuperuser(e.Name, !tunnels)...)
 	}
 	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")})
 	command = append(command, "zkCli.sh")
-	if network := e.Spec.Network; len(network.Clients) > 0 || network.Policy == v1alpha1.NetworkPolicyIngressAndEgress {
+	if network := e.Spec.Network; tunnels || len(network.Clients) > 0 || network.Policy == v1alpha1.NetworkPolicyIngressAndEgress {
 		command = append(command, "-waitforconnection") // a network plugin can admit a new Pod some seconds after it starts
 	}
-	return append(command, "-server", fmt.Sprintf("%s:%d", e.Name, port))
+	return append(command, "-server", fmt.Sprintf("%s:%d", host, port))
 }
 
 // mountCredentials mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.
@@ -135,6 +148,9 @@ func (p *shellPod) mountCredentials(e *v1alpha1.ZooKeeperEnsemble, members *core
 		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+agentapi.TLSDir+"/"+agentapi.JAAS,
 			"-Dzookeeper.fips-mode=false") // in FIPS mode the client sends no password
 		command = append(command, "--"+agentapi.FlagUser+"="+id.user)
+	}
+	if id.usesTunnel(e, members) {
+		command = append(command, fmt.Sprintf("--%s=%s:%d", agentapi.FlagRelayTo, workload.ServersServiceName(e.Name), v1alpha1.TunnelPort))
 	}
 	return append(command, "--")
 }

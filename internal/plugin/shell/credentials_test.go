@@ -74,6 +74,8 @@ func TestShell_PortAndCredentials(t *testing.T) {
 		{tlsFor("Optional", "") + saslRequiring("SASL"), alice, "zk:2281"},
 		{tlsFor("Optional", "Required") + saslRequiring("X509, SASL"), alice, "zk:2181"},
 		{tlsFor("Optional", ""), identity{superuser: true}, "zk:2281"},
+		{"", identity{superuser: true}, "127.0.0.1:2181"},
+		{tlsFor("Optional", "Required"), identity{superuser: true}, "127.0.0.1:2181"},
 
 		{tlsFor("Required", "") + saslRequiring("SASL"), identity{superuser: true}, "add --sasl-user"},
 		{tlsFor("Required", "Required"), nobody, onlyCertificate},

@@ -44,7 +44,7 @@ func (ex *Executor) sendReconfig(ctx context.Context, snap *state.Snapshot, thro
 	if snap.Superuser == nil {
 		return state.ErrNoSuperuser
 	}
-	_, err := ex.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, through.Target().ClientAddr, snap.SuperuserPassword(), change)
+	_, err := ex.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, through.SuperuserAddr(), snap.SuperuserPassword(), change)
 	if err != nil {
 		return fmt.Errorf("%w: %w", state.ErrReconfig, err)
 	}

@@ -60,7 +60,7 @@ type comparer func(ctx context.Context, progress func(treecompare.Progress)) (*t
 func (ob *Observer) startComparison(ctx context.Context, snap *state.Snapshot, scope treeScope, checksumsOnly bool) *treeRun {
 	members := make([]treecompare.Member, 0, len(scope.processes))
 	for _, m := range comparedMembers(snap) {
-		member := treecompare.Member{Name: m.LivePod.Name, Addr: m.Target().ClientAddr}
+		member := treecompare.Member{Name: m.LivePod.Name, Addr: m.SuperuserAddr()}
 		if hasChecksums(m) {
 			member.AgentAddr = m.Target().AgentAddr
 		}

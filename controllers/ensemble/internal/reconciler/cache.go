@@ -60,7 +60,7 @@ func trimPod(pod *corev1.Pod) {
 		for i, c := range containers {
 			ports := filtered(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == v1alpha1.ClientPort })
 			containers[i] = corev1.Container{
-				Name: c.Name, Image: c.Image, Command: c.Command, Ports: ports, Env: filtered(c.Env, workload.SetsMaxBuffer), Resources: onlyMemory(&c),
+				Name: c.Name, Image: c.Image, Command: c.Command, Ports: ports, Env: filtered(c.Env, isRead), Resources: onlyMemory(&c),
 			}
 		}
 	}
@@ -70,6 +70,9 @@ func trimPod(pod *corev1.Pod) {
 		}
 	}
 }
+
+// isRead reports whether a controller reads a variable of a Pod.
+func isRead(v corev1.EnvVar) bool { return workload.SetsMaxBuffer(v) || workload.SetsTunnel(v) }
 
 // filtered filters a slice and copies the result, so that the original backing array can be freed.
 func filtered[T any](all []T, keep func(T) bool) []T {

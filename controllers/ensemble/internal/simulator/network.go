@@ -1,10 +1,14 @@
 package simulator
 
 import (
+	"bytes"
 	"context"
 	"net"
 	"os"
+	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/tunnel"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/zkclienttest"
 )
@@ -36,7 +40,26 @@ func (s *Servers) dial(ctx context.Context, addr string, purpose tunnel.Purpose)
 			return timedOutConn{conn}, nil
 		}
 	}
+	for id, pod := range s.pods {
+		if addr == s.ClientAddr(id) && workload.AlwaysTunnels(&pod.Spec) {
+			return plaintextConn{conn, s.tb}, nil
+		}
+	}
 	return conn, nil
+}
+
+// plaintextConn is a direct connection to a member that has a tunnel.
+type plaintextConn struct {
+	net.Conn
+	tb testing.TB
+}
+
+// Write fails the test if the superuser logs in.
+func (c plaintextConn) Write(p []byte) (int, error) {
+	if bytes.Contains(p, []byte(agentapi.Superuser+":")) {
+		c.tb.Errorf("the superuser's password is sent to %s in plain text", c.RemoteAddr())
+	}
+	return c.Conn.Write(p)
 }
 
 type timedOutConn struct{ net.Conn }

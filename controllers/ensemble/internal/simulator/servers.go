@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -28,6 +29,7 @@ import (
 // Servers is the machine whose Pods run the servers of an zkclienttest.Ensemble.
 type Servers struct {
 	*zkclienttest.Ensemble
+	tb        testing.TB
 	reader    client.Reader
 	namespace string
 
@@ -56,7 +58,7 @@ const nobody = 250
 func newServers(tb testing.TB, reader client.Reader, namespace string) *Servers {
 	tb.Helper()
 	s := &Servers{
-		Ensemble: zkclienttest.New(tb, 1), reader: reader, namespace: namespace,
+		Ensemble: zkclienttest.New(tb, 1), tb: tb, reader: reader, namespace: namespace,
 		pods: map[int64]*corev1.Pod{}, modes: map[int64]zkclienttest.Mode{},
 		passwords: map[string]string{}, digests: map[int64]string{}, strangers: map[int64]bool{}, isolated: map[int64]bool{},
 	}
@@ -164,18 +166,18 @@ func (s *Servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 	}
 	s.loadTree(id, pod)
 	s.SetResolver(id, s.resolver(pod))
-	s.openTunnel(ctx, id, workload.AccessOf(&pod.Spec))
+	s.openTunnel(ctx, id, &pod.Spec)
 	s.pods[id], s.isolated[id] = pod, false
 	s.isolate()
 	return s.Host(id), nil
 }
 
 // openTunnel lets the operator through where a Pod says so, and closes port 2181 where the list allows it.
-func (s *Servers) openTunnel(ctx context.Context, id int64, access zkconfig.ClientAccess) {
-	if !access.TLS {
+func (s *Servers) openTunnel(ctx context.Context, id int64, pod *corev1.PodSpec) {
+	if workload.SuperuserPort(pod) != v1alpha1.TunnelPort {
 		return
 	}
-	state := *s.Agent(id)
+	access, state := workload.AccessOf(pod), *s.Agent(id)
 	state.PlaintextOpen = access.TLSOnly && s.Membership().ListsClientPorts()
 	s.SetAgent(id, &state)
 	s.OpenTunnel(id, func() string {

@@ -48,13 +48,19 @@ type Member struct {
 // Target returns the addresses at which a member is queried. They use the Pod IP rather than a DNS name. The
 // IP may still have been reassigned to another Pod; see observe.verifyReport.
 func (m *Member) Target() zkclient.Target {
-	host := workload.AddressOf(m.LivePod)
-	at := func(port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
 	server := v1alpha1.ClientPort
 	if workload.AccessOf(&m.LivePod.Spec).TLS {
 		server = v1alpha1.TunnelPort
 	}
-	return zkclient.Target{ClientAddr: at(server), AgentAddr: at(v1alpha1.AgentPort)}
+	return zkclient.Target{ClientAddr: m.addr(server), AgentAddr: m.addr(v1alpha1.AgentPort)}
+}
+
+// SuperuserAddr returns the address for sessions that send the superuser's password. Other queries use
+// [Member.Target], so that they do not depend on the Secret where the server accepts plaintext.
+func (m *Member) SuperuserAddr() string { return m.addr(workload.SuperuserPort(&m.LivePod.Spec)) }
+
+func (m *Member) addr(port int32) string {
+	return net.JoinHostPort(workload.AddressOf(m.LivePod), strconv.Itoa(int(port)))
 }
 
 // NeedsRestart reports whether a running server uses different client access settings than its Pod specifies.

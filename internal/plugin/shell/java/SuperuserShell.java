@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** ZooKeeper's shell, with every session authenticated as the superuser. The shell has no option for digest credentials. */
+/** ZooKeeper's shell, with every session to its first server authenticated as the superuser. The shell has no option for digest credentials. */
 public final class SuperuserShell extends ZooKeeperMain {
     private static final String PASSWORD = System.getenv("SUPERUSER_PASSWORD");
+
+    /** The only address that is known to protect the password. It is static, because the constructor of the superclass connects. */
+    private static String protectedHost;
 
     private SuperuserShell(String[] args) throws IOException, InterruptedException {
         super(args);
@@ -15,7 +18,14 @@ public final class SuperuserShell extends ZooKeeperMain {
     @Override
     protected void connectToZK(String host) throws IOException, InterruptedException {
         super.connectToZK(host);
-        zk.addAuthInfo("digest", ("super:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        if (protectedHost == null) {
+            protectedHost = host;
+        }
+        if (protectedHost.equals(host)) {
+            zk.addAuthInfo("digest", ("super:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        } else {
+            System.err.println("This session is not the superuser's. To be the superuser again, run: connect " + protectedHost);
+        }
     }
 
     /** This class is named in the JVM flags of zkCli.sh, so the shell's arguments follow the script's own main class. */

@@ -1,4 +1,4 @@
-// Package tunnel connects the operator to a server through the agent in its Pod.
+// Package tunnel connects the superuser to a server through the agent in its Pod.
 //
 // A server may reject plaintext or unauthenticated clients. Its agent can still connect, and relays for callers that have
 // the superuser password. The tunnel uses TLS 1.3. The agent's key is derived from the password's digest, so no certificate
@@ -33,6 +33,8 @@ const (
 	Session Purpose = 's'
 	// Checksums is the purpose of a tunnel at [agentapi.ChecksumsPath]. It lasts while the server sends.
 	Checksums Purpose = 'c'
+	// Shell is a session that lasts while the server responds to its pings.
+	Shell Purpose = 'i'
 )
 
 // The agent's one-byte responses.
@@ -168,7 +170,7 @@ func relay(conn net.Conn, in io.Reader, server net.Conn, purpose Purpose) {
 		_, _ = io.Copy(server, in)
 		_ = server.Close()
 	}()
-	if purpose == Checksums {
+	if purpose == Checksums || purpose == Shell {
 		_, _ = io.Copy(conn, io.TeeReader(server, onWrite(extend)))
 	} else {
 		_, _ = io.Copy(conn, server)
