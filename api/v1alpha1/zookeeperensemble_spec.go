@@ -122,7 +122,7 @@ type ZooKeeperEnsembleSpec struct {
 	JVM JVM `json:"jvm,omitzero"`
 
 	// logging configures the log level and format of the servers. Changing it triggers a
-	// rolling update. Defaults to the configuration in the image.
+	// rolling update. Defaults to text at the level INFO.
 	// +optional
 	Logging Logging `json:"logging,omitzero"`
 

@@ -42,12 +42,15 @@ func LoggingFrom(level v1alpha1.LogLevel, folder string) (files map[string]strin
 	return files, flags
 }
 
-// logLibraryOf returns the library to configure, or nil to keep the image's configuration.
+// logLibraryOf returns the library to configure, or nil to keep the configuration of the image or of a JVM flag. Without
+// spec.logging, logback is still configured, for [logbackPattern].
 func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
-	switch l := &e.Spec.Logging; {
-	case l.Level == "" && l.Format == "" && len(l.Loggers) == 0 && l.ConfigMapKeyRef == nil:
+	l, usesLog4j := &e.Spec.Logging, strings.HasPrefix(e.Spec.Version, "3.7.")
+	unset := l.Level == "" && l.Format == "" && len(l.Loggers) == 0 && l.ConfigMapKeyRef == nil
+	switch {
+	case unset && (usesLog4j || slices.ContainsFunc(e.Spec.JVM.Flags, func(flag string) bool { return strings.HasPrefix(flag, logback.flag) })):
 		return nil
-	case strings.HasPrefix(e.Spec.Version, "3.7."):
+	case usesLog4j:
 		return log4j
 	default:
 		return logback
@@ -115,12 +118,22 @@ func addLogging(spec *corev1ac.PodSpecApplyConfiguration, e *v1alpha1.ZooKeeperE
 	spec.Containers[0].WithVolumeMounts(mount(loggingVolume, loggingDir).WithReadOnly(true))
 }
 
-// logPattern is the official image's format, and works in both libraries.
-const logPattern = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
+// Both patterns have the official image's format.
+const (
+	logPrefix = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - "
+	// log4jPattern cannot replace text, so the launcher's Log4jLayout does.
+	log4jPattern = logPrefix + "%m%n"
+	// logbackPattern replaces control characters, so that a client's text cannot start a line. A stack trace keeps the line
+	// breaks before its frames and causes. Without %nopex, logback 1.2 would append it again.
+	logbackPattern = logPrefix + `%replace(%m){'` + controlCharacter + `', ' '}%n` +
+		`%replace(%ex){'(?!\n(\t|Caused by: |\z))` + controlCharacter + `', ' '}%nopex`
+	// controlCharacter omits the tab, which separates the fields of the audit log.
+	controlCharacter = `[\x00-\x08\x0A-\x1F\x7F-\x9F]`
+)
 
 // renderLogback needs no escaping, because the schema forbids XML special characters.
 func renderLogback(l v1alpha1.Logging) string {
-	encoder := "<encoder><pattern>" + logPattern + "</pattern></encoder>"
+	encoder := "<encoder><pattern>" + logbackPattern + "</pattern></encoder>"
 	if l.Format == v1alpha1.LogFormatJSON {
 		encoder = `<encoder class="ch.qos.logback.classic.encoder.JsonEncoder"/>`
 	}
@@ -142,7 +155,7 @@ func renderLog4j(l v1alpha1.Logging) string {
 		"log4j.rootLogger":                                string(l.Level) + ", CONSOLE",
 		"log4j.appender.CONSOLE":                          "org.apache.log4j.ConsoleAppender",
 		"log4j.appender.CONSOLE.layout":                   "org.apache.log4j.PatternLayout",
-		"log4j.appender.CONSOLE.layout.ConversionPattern": logPattern,
+		"log4j.appender.CONSOLE.layout.ConversionPattern": log4jPattern,
 	}
 	for _, logger := range l.Loggers {
 		values["log4j.logger."+logger.Name] = string(logger.Level)

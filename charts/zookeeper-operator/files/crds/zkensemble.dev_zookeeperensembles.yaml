@@ -1691,7 +1691,7 @@ spec:
               logging:
                 description: |-
                   logging configures the log level and format of the servers. Changing it triggers a
-                  rolling update. Defaults to the configuration in the image.
+                  rolling update. Defaults to text at the level INFO.
                 properties:
                   configMapKeyRef:
                     description: |-
