@@ -24,7 +24,7 @@ func TestSolrRecipeHasTheLimitOfTheProfile(t *testing.T) {
 	t.Parallel()
 	settings := workload.ProfileSettings(input(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Profile = v1alpha1.ProfileSolr }).Ensemble)
 	flag := "-Djute.maxbuffer=" + settings[slices.IndexFunc(settings, func(s workload.ProfileSetting) bool { return s.Key == "jute.maxbuffer" })].Value
-	for _, want := range []string{"`" + flag + "`", "solrOpts: " + flag + "\n"} {
+	for _, want := range []string{"`" + flag + "`", "solrOpts: " + flag + " "} {
 		if !strings.Contains(readPage(t, "applications.md"), want) {
 			t.Errorf("the recipe lacks %s", want)
 		}
