@@ -3,6 +3,13 @@ data:
   java.security: |
     networkaddress.cache.ttl=1
     networkaddress.cache.negative.ttl=0
+  logback.xml: |
+    <configuration>
+      <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
+        <encoder><pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %replace(%m){'[\x00-\x08\x0A-\x1F\x7F-\x9F]', ' '}%n%replace(%ex){'(?!\n(\t|Caused by: |\z))[\x00-\x08\x0A-\x1F\x7F-\x9F]', ' '}%nopex</pattern></encoder>
+      </appender>
+      <root level="INFO"><appender-ref ref="CONSOLE"/></root>
+    </configuration>
   zoo.cfg: |
     4lw.commands.whitelist=srvr,mntr,ruok,isro,conf
     admin.enableServer=false
@@ -30,7 +37,7 @@ metadata:
     app.kubernetes.io/managed-by: zookeeper-operator
     app.kubernetes.io/name: zookeeper
     zkensemble.dev/ensemble: zk
-  name: zk-config-12fd254113
+  name: zk-config-28e34d06cd
   namespace: default
   ownerReferences:
   - apiVersion: zkensemble.dev/v1alpha1
@@ -135,7 +142,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: da5b75c243
+    zkensemble.dev/template-hash: ca98cc2815
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -218,7 +225,7 @@ spec:
               fieldPath: status.podIP
         - name: SERVER_JVMFLAGS
           value: -XX:+ExitOnOutOfMemoryError -Djava.security.properties=/etc/zookeeper/config/java.security
-            -XX:+UseG1GC
+            -XX:+UseG1GC -Dlogback.configurationFile=file:/etc/zookeeper/config/logback.xml
         - name: ZK_SERVER_HEAP
           value: "614"
         - name: ZOO_LOG_DIR
@@ -347,7 +354,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-12fd254113
+          name: zk-config-28e34d06cd
         name: config
       - configMap:
           name: zk-members
