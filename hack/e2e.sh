@@ -39,7 +39,6 @@ selects() { list_specs "$1" >/dev/null; }
 
 # prepare builds what the selected specs need, because that can take longer than their timeouts.
 prepare() {
-  local release
   if selects metrics; then
     "$LIB/tool.sh" promtool >/dev/null
     "$LIB/tool.sh" prometheus >/dev/null
@@ -56,11 +55,9 @@ prepare() {
   if selects network-policy; then
     "$LIB/policies.sh" prepare
   fi
-  for release in $(releases); do
-    if selects "from-${release:0:7}"; then
-      IMAGE_REF=$release "$HACK/image.sh" compile
-    fi
-  done
+  if selects from-release; then
+    IMAGE_REF=$(baseline) "$HACK/image.sh" compile
+  fi
 }
 
 # list_failures REPORT prints one line for each failure. Ginkgo's summary omits the messages, and CI may keep only the end of a log.

@@ -200,6 +200,9 @@ sample_settings() { echo "ZK_TEST_SEED=$ZK_TEST_SEED${ZK_TEST_EXHAUSTIVE:+ ZK_TE
 # releases prints the released commits, the oldest first.
 releases() { awk '/^[^#]/ { print $1 }' "$ROOT/internal/compatibility/releases/releases.txt"; }
 
+# baseline prints the release that the gates and the upgrade tests compare with.
+baseline() { releases | tail -n 1; }
+
 # retry SECONDS COMMAND... repeats COMMAND until it succeeds or time is up.
 retry() {
   local end=$(($(date +%s) + $1))

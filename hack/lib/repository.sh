@@ -38,15 +38,9 @@ retarget() {
 $left"
 }
 
-# missing_release prints the oldest released commit that the Git history lacks.
+# missing_release prints the baseline's commit if the Git history lacks it.
 missing_release() {
-  local commit
-  for commit in $(releases); do
-    git -C "$ROOT" cat-file -e "$commit^{commit}" 2>/dev/null || {
-      echo "$commit"
-      return
-    }
-  done
+  git -C "$ROOT" cat-file -e "$(baseline)^{commit}" 2>/dev/null || baseline
 }
 
 # allow_other_history lets a fork with a rewritten or shallow history pass the compatibility gates.

@@ -6,7 +6,7 @@
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-name=${1:-$(releases | tail -n 1)}
+name=${1:-$(baseline)}
 commit=$(git -C "$ROOT" rev-parse --verify --quiet "$name^{commit}") ||
   die "this clone has no commit $name: it needs the whole history (git fetch --unshallow --tags)"
 
