@@ -146,7 +146,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 7b3e7fed07
+    zkensemble.dev/template-hash: 3eb1e73254
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -256,6 +256,8 @@ spec:
           value: "2048"
         - name: ZOO_LOG_DIR
           value: /logs
+        - name: ZK_AGENT_TUNNEL
+          value: :8077
         - name: TZ
           value: UTC
         - name: JMXDISABLE
@@ -289,6 +291,9 @@ spec:
           protocol: TCP
         - containerPort: 7000
           name: metrics
+          protocol: TCP
+        - containerPort: 8077
+          name: tunnel
           protocol: TCP
         readinessProbe:
           failureThreshold: 2
@@ -554,7 +559,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 87f3b0136f
+    zkensemble.dev/template-hash: d32362b16a
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -664,6 +669,8 @@ spec:
           value: "2048"
         - name: ZOO_LOG_DIR
           value: /logs
+        - name: ZK_AGENT_TUNNEL
+          value: :8077
         - name: TZ
           value: UTC
         - name: JMXDISABLE
@@ -697,6 +704,9 @@ spec:
           protocol: TCP
         - containerPort: 7000
           name: metrics
+          protocol: TCP
+        - containerPort: 8077
+          name: tunnel
           protocol: TCP
         readinessProbe:
           failureThreshold: 2

@@ -163,7 +163,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 42e291f27c
+    zkensemble.dev/template-hash: 91b7039813
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -258,6 +258,8 @@ spec:
           value: "614"
         - name: ZOO_LOG_DIR
           value: /logs
+        - name: ZK_AGENT_TUNNEL
+          value: :8077
         - name: JMXDISABLE
           value: "true"
         image: docker.io/library/zookeeper:3.9.5

@@ -142,7 +142,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: f7aad54d74
+    zkensemble.dev/template-hash: 9a14ee5a20
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -229,6 +229,8 @@ spec:
           value: "307"
         - name: ZOO_LOG_DIR
           value: /logs
+        - name: ZK_AGENT_TUNNEL
+          value: :8077
         - name: JMXDISABLE
           value: "true"
         image: docker.io/library/zookeeper:3.9.5
@@ -255,6 +257,9 @@ spec:
           protocol: TCP
         - containerPort: 7000
           name: metrics
+          protocol: TCP
+        - containerPort: 8077
+          name: tunnel
           protocol: TCP
         readinessProbe:
           failureThreshold: 2

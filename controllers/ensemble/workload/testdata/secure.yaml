@@ -163,7 +163,7 @@ metadata:
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
-    zkensemble.dev/template-hash: 41b78ce5be
+    zkensemble.dev/template-hash: 14f0a40687
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -254,6 +254,8 @@ spec:
           value: "614"
         - name: ZOO_LOG_DIR
           value: /logs
+        - name: ZK_AGENT_TUNNEL
+          value: :8077
         - name: JMXDISABLE
           value: "true"
         image: docker.io/library/zookeeper:3.9.5
