@@ -184,7 +184,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/planner/rollout
         group-files:
           list-mode: lax
-          files: ["**/internal/files/**", "**/internal/shellword/**", "!$test", "!**/*test/*.go"]
+          files: ["**/internal/files/**", "**/internal/shellword/**", "**/internal/controlchars/**", "!$test", "!**/*test/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal
               desc: these helpers know no feature
@@ -378,6 +378,7 @@ linters:
             - {pkg: github.com/zkensemble/zookeeper-operator, desc: the agent is small}
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/agent
+            - github.com/zkensemble/zookeeper-operator/internal/controlchars
             - github.com/zkensemble/zookeeper-operator/internal/version
             - github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/backup/archive/link
@@ -431,6 +432,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/docs/operations
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/backup
+            - github.com/zkensemble/zookeeper-operator/internal/controlchars
             - github.com/zkensemble/zookeeper-operator/internal/files
             - github.com/zkensemble/zookeeper-operator/internal/kubernetes/manifest
             - github.com/zkensemble/zookeeper-operator/internal/kubernetes/mesh

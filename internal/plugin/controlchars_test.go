@@ -101,7 +101,7 @@ func TestControlCharacters_ShellCommandIsFilteredAtATerminal(t *testing.T) {
 	d := newFixture(t)
 	d.createEnsemble("zk")
 	folder := t.TempDir()
-	d.must(os.WriteFile(filepath.Join(folder, "kubectl"), []byte("#!/bin/sh\nprintf %s '"+controlText+"'\n"), 0o700)) //nolint:gosec // It is a program.
+	d.must(os.WriteFile(filepath.Join(folder, "kubectl"), []byte("#!/bin/sh\nprintf %s '"+controlText+"'\n"), 0o700))
 	t.Setenv("PATH", folder)
 	if got := d.run("", "shell zk -- get /a"); got.out != controlText {
 		t.Errorf("a pipe must get the data unchanged: %+v", got)
