@@ -197,7 +197,7 @@ func TestDocumentedSideBySideInstallation(t *testing.T) {
 	t.Parallel()
 	i := newInstallation(t)
 	notes := i.mustHelm("install", "zookeeper-operator", chart, "--namespace", "zookeeper-operator-system", "--create-namespace")
-	for _, words := range []string{"watches all namespaces", "crds.enabled=false", "--take-ownership", "docs/operations/moving.md", "without replay protection"} {
+	for _, words := range []string{"watches all namespaces", "crds.enabled=false", "--take-ownership", "docs/operations/moving.md", "Before you roll back"} {
 		if !strings.Contains(notes, words) {
 			t.Errorf("the notes do not say %q:\n%s", words, notes)
 		}
