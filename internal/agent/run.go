@@ -59,11 +59,14 @@ func (a *Agent) run(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	probed := a.newProbeMember() //nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
-	if err := serve(ctx, a.probeAddr, a.withDNSReport(ctx, a.withCommands(probed.Handler()))); err != nil {
+	if err := serve(ctx, a.probeAddr, a.withDNSReport(ctx, a.withClientsReport(a.withCommands(probed.Handler())))); err != nil {
 		return 0, err
 	}
 	if err := serve(ctx, a.metricsAddr, a.metricsHandler(probed)); err != nil {
 		logf("cannot serve metrics: %v", err) // a member serves clients without them
+	}
+	if err := a.servePolicyTest(ctx); err != nil {
+		logf("cannot serve the test of the NetworkPolicy: %v", err)
 	}
 	if err := a.serveBackups(ctx); err != nil {
 		logf("cannot serve backups: %v", err) // nor does it need these

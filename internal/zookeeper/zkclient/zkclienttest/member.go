@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"strconv"
 	"strings"
@@ -36,6 +37,9 @@ type fakeMember struct {
 	committed uint64
 	// resolve answers DNS lookups; nil for an agent that does not report them.
 	resolve func(ordinal int32) agentapi.Lookup
+	// clients are the addresses that the agent reports, unless hidesClients is set.
+	clients      []netip.Addr
+	hidesClients bool
 	// digest is the key of repair commands; empty for an agent that accepts none.
 	digest string
 
@@ -124,6 +128,10 @@ func (m *fakeMember) restartServer(open bool) {
 func (m *fakeMember) serveAgent(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == agentapi.DNSPath {
 		m.serveDNS(w, r)
+		return
+	}
+	if r.URL.Path == agentapi.ClientsPath {
+		m.serveClients(w)
 		return
 	}
 	if r.URL.Path == agentapi.RepairPath {
