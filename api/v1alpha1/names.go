@@ -73,6 +73,9 @@ const AnnotationRecoverFrom = "zkensemble.dev/recover-from"
 // removes it. The operator never writes it, and it does nothing once the member has other PVCs.
 const AnnotationReplaceMember = "zkensemble.dev/replace-member"
 
+// AnnotationMigration on an ensemble describes the source of its migration as JSON. "kubectl zk migrate" writes it.
+const AnnotationMigration = "zkensemble.dev/migration"
+
 // AnnotationLife carries status.life (the data generation) on the PVCs, unless it is 0. An ensemble
 // that is recreated on them continues in that generation.
 const AnnotationLife = "zkensemble.dev/life"

@@ -61,6 +61,7 @@ func File(file input.File, o Options) (*v1alpha1.ZooKeeperEnsemble, []Note, erro
 	if file.Kind != input.ZooCfg && file.IsAssumedLatin1() {
 		t.note(file.Name, "The file is not valid UTF-8, and is read as Latin-1. Check the non-ASCII text in the result.")
 	}
+	t.keepClients()
 	t.addFlags("--jvm-flags", splitFlags(o.JVMFlags))
 	if s := t.properties[maxBufferKey]; s.isSet() && !t.isFlag(s.origin) {
 		t.note(s.origin, "The source ignores this line of zoo.cfg, but spec.config applies it.")
@@ -69,6 +70,14 @@ func File(file input.File, o Options) (*v1alpha1.ZooKeeperEnsemble, []Note, erro
 		return nil, nil, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	return t.ensemble, t.notes, nil
+}
+
+// keepClients admits all sources unless the source restricts its clients. The default would cut off other namespaces.
+func (t *translation) keepClients() {
+	if network := &t.ensemble.Spec.Network; len(network.Clients) == 0 {
+		network.Clients = v1alpha1.AllClients()
+		t.note("spec.network.clients", "It admits all sources, because the file restricts none. List only your clients, or remove it to admit only the ensemble's namespace.")
+	}
 }
 
 // start checks the flags.

@@ -166,7 +166,7 @@ var bitnamiReasons = []reason{
 	because(`persistence\.(dataLogDir\.)?(existingClaim|selector)`, volumeNote),
 	because(`containerPorts|\w*[cC]ontainerPort|service\.(ports|\w+Port|extraPorts|nodePorts)`, "The ensemble's ports are fixed."),
 	because(`service\.(sessionAffinity\w*|clusterIP|loadBalancer\w+|externalTrafficPolicy|publishNotReadyAddresses|headless)`, "See spec.services for what can be set."),
-	because(`networkPolicy`, "The operator maintains a NetworkPolicy. Restrict clients with spec.network.clients."),
+	because(`networkPolicy`, "The operator maintains a NetworkPolicy. List its clients in spec.network.clients."),
 	because(`serviceAccount|automountServiceAccountToken`, "The operator creates no ServiceAccount and mounts no token."),
 	because(`persistentVolumeClaimRetentionPolicy`, "Use spec.storage.retention."),
 	because(`zooServers`, "spec.replicas determines the members."),

@@ -7,9 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
@@ -130,14 +128,7 @@ func (b bitnami) affinityPresets() {
 
 func (b bitnami) network() {
 	if !b.is("networkPolicy.enabled", false) && !b.flag("networkPolicy.allowExternal", true) {
-		fullname := b.look("fullnameOverride")
-		if b.t.isTemplate(fullname) {
-			fullname = ""
-		}
-		label := cmp.Or(fullname, b.t.ensemble.Name) + "-client"
-		peer := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{label: "true"}}}
-		b.t.require(b.name("networkPolicy.allowExternal"), func(s *spec) { s.Network.Clients = append(s.Network.Clients, peer) })
-		b.t.note(b.name("networkPolicy.allowExternal"), "Only Pods with the label "+label+"=true can connect. Check that spec.network.clients selects your clients.")
+		b.restrictClients()
 	}
 	if b.is("networkPolicy.enabled", true) {
 		b.drop("networkPolicy.enabled")

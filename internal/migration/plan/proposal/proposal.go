@@ -48,7 +48,9 @@ func New(snap *state.Snapshot) *Proposal {
 	} else {
 		p.migrateOffline(snap)
 	}
-	p.Ensemble.Spec.Network.Clients = traffic.AdmittedClients(snap)
+	if p.Ensemble.Spec.Network.Clients = traffic.AdmittedClients(snap); p.Ensemble.Spec.Network.AdmitsAllClients() {
+		p.Notes = append(p.Notes, "spec.network.clients admits all sources, as the source does. After the migration, list only your clients there.")
+	}
 	p.Policies = traffic.ExtraPolicies(snap, p.Record.Path)
 	p.Notes = slices.Concat(p.Notes, traffic.ClientEgressNotes(snap), traffic.HelmNotes(traffic.KeptServices(snap, state.Saved{Headless: snap.Source.Pods[0].Spec.Subdomain})))
 	text, _ := json.Marshal(p.Record) // cannot fail for this type

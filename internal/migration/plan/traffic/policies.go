@@ -136,19 +136,18 @@ func opensClientPort(s *state.Server, ports []networkingv1.NetworkPolicyPort) bo
 	})
 }
 
-// AdmittedClients returns the peers that can reach the source's client port, or nil for everyone.
+// AdmittedClients returns the peers that can reach the client port of any server of the source. The result is
+// never empty, because an empty list would select the operator's default.
 func AdmittedClients(snap *state.Snapshot) []networkingv1.NetworkPolicyPeer {
 	s := &snap.Source.Servers[0]
-	policies := isolating(snap, s.Pod.Labels, networkingv1.PolicyTypeIngress)
 	var peers []networkingv1.NetworkPolicyPeer
-	for i := range policies {
-		for _, rule := range policies[i].Spec.Ingress {
-			if !opensClientPort(s, rule.Ports) {
-				continue
-			}
-			if len(rule.From) == 0 {
-				return nil
-			}
+	for i := range snap.Source.Pods {
+		policies := isolating(snap, snap.Source.Pods[i].Labels, networkingv1.PolicyTypeIngress)
+		rules := clientRules(s, policies)
+		if len(policies) == 0 || slices.ContainsFunc(rules, func(rule networkingv1.NetworkPolicyIngressRule) bool { return len(rule.From) == 0 }) {
+			return v1alpha1.AllClients()
+		}
+		for _, rule := range rules {
 			for _, peer := range rule.From {
 				if !slices.ContainsFunc(peers, func(p networkingv1.NetworkPolicyPeer) bool { return reflect.DeepEqual(p, peer) }) {
 					peers = append(peers, peer)
@@ -156,10 +155,22 @@ func AdmittedClients(snap *state.Snapshot) []networkingv1.NetworkPolicyPeer {
 			}
 		}
 	}
-	if len(policies) > 0 && len(peers) == 0 {
-		return memberPeers(snap) // an empty list would admit everyone
+	if len(peers) == 0 {
+		return memberPeers(snap)
 	}
 	return peers
+}
+
+// clientRules returns the ingress rules that open a client port.
+func clientRules(s *state.Server, policies []networkingv1.NetworkPolicy) (rules []networkingv1.NetworkPolicyIngressRule) {
+	for i := range policies {
+		for _, rule := range policies[i].Spec.Ingress {
+			if opensClientPort(s, rule.Ports) {
+				rules = append(rules, rule)
+			}
+		}
+	}
+	return rules
 }
 
 // ClientEgressNotes names the policies that let clients reach the source, but not the members.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/proposal"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/traffic"
@@ -58,7 +59,7 @@ func TestAdmittedClients(t *testing.T) {
 		rules []rule
 		want  []networkingv1.NetworkPolicyPeer
 	}{
-		"everyone":   {[]rule{quorum, {From: kafka}, {Ports: traffic.PolicyPorts(corev1.ProtocolTCP, 2181)}}, nil},
+		"everyone":   {[]rule{quorum, {From: kafka}, {Ports: traffic.PolicyPorts(corev1.ProtocolTCP, 2181)}}, v1alpha1.AllClients()},
 		"by number":  {[]rule{quorum, {From: kafka, Ports: traffic.PolicyPorts(corev1.ProtocolTCP, 2181)}}, kafka},
 		"by name":    {[]rule{{From: kafka, Ports: []port{{Port: new(intstr.FromString("client"))}}}}, kafka},
 		"by range":   {[]rule{{From: kafka, Ports: []port{{Port: new(intstr.FromInt32(2000)), EndPort: new(int32(3000))}}}}, kafka},
@@ -69,6 +70,18 @@ func TestAdmittedClients(t *testing.T) {
 		f := apply(bitnami(3), policy(sourceLabels, networkingv1.NetworkPolicySpec{Ingress: tt.rules}, networkingv1.PolicyTypeIngress))
 		if diff := cmp.Diff(tt.want, traffic.AdmittedClients(f)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
+
+func TestAdmittedClients_AreAllIfOneServerHasNoPolicy(t *testing.T) {
+	t.Parallel()
+	partly := apply(bitnami(3), policy(map[string]string{"fenced": "true"}, networkingv1.NetworkPolicySpec{}, networkingv1.PolicyTypeIngress))
+	first := partly.Source.Servers[0].Pod
+	first.Labels = labels.Merge(first.Labels, labels.Set{"fenced": "true"})
+	for _, f := range []*state.Snapshot{apply(bitnami(3)), partly} {
+		if diff := cmp.Diff(v1alpha1.AllClients(), traffic.AdmittedClients(f)); diff != "" {
+			t.Error(diff)
 		}
 	}
 }

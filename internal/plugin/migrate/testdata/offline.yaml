@@ -13,6 +13,13 @@ spec:
   firstServerID: 21
   jvm:
     heapMiB: 1024
+  network:
+    clients:
+    - namespaceSelector: {}
+    - ipBlock:
+        cidr: 0.0.0.0/0
+    - ipBlock:
+        cidr: ::/0
   pod:
     resources:
       requests:
