@@ -11,6 +11,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -53,6 +54,46 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 		setPolicy(v1alpha1.NetworkPolicyEnabled)
 	}, NodeTimeout(threeRolls))
 
+	It("admits only its own namespace by default", Label("network-policy"), func(ctx SpecContext) {
+		other, listed := NewNamespace(ctx, "outsider"), zk.spec.Network.Clients
+		admit := func(clients []networkingv1.NetworkPolicyPeer) {
+			must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.Clients = clients }))
+			zk.AwaitHealthy(ctx, healTimeout)
+		}
+		reaches := func(namespace, want string) {
+			GinkgoHelper()
+			Await(ctx, time.Minute, fmt.Sprintf("a Pod in %s finds the client port %s", namespace, want), func(ctx context.Context) error {
+				const dial = `timeout 2 bash -c ": </dev/tcp/$0/2181" 2>/dev/null && echo open || echo closed`
+				out, err := zk.cluster.Exec(ctx, namespace, "visitor", "visitor", nil, "bash", "-c", dial, zk.Name+"."+zk.Namespace+".svc")
+				if found := strings.TrimSpace(string(out)); err == nil && found != want {
+					err = fmt.Errorf("it is %s", found)
+				}
+				return err
+			})
+		}
+		for _, namespace := range []string{zk.Namespace, other} {
+			got(zk.cluster.Kube.CoreV1().Pods(namespace).Create(ctx, harmlessPod(namespace, "visitor", "sleep", "infinity"), metav1.CreateOptions{}))
+			Await(ctx, time.Minute, "the visitor runs", zk.cluster.podRuns(namespace, "visitor"))
+		}
+		admit(nil)
+		reaches(zk.Namespace, "open")
+		reaches(other, "closed")
+		admit(v1alpha1.AllClients())
+		reaches(other, "open")
+		admit(listed)
+		must(zk.cluster.Kube.CoreV1().Pods(zk.Namespace).Delete(ctx, "visitor", metav1.DeleteOptions{}))
+	}, NodeTimeout(threeRolls))
+
+	It("is reported in the Secure condition when it stops enforcing them", Label("network-policy"), func(ctx SpecContext) {
+		reason := func(ctx context.Context) string {
+			return meta.FindStatusCondition(got(zk.Get(ctx)).Status.Conditions, v1alpha1.ConditionSecure).Reason
+		}
+		Expect(reason(ctx)).NotTo(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
+		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "on")) })
+		got(script(ctx, "lib/policies.sh", nil, "off"))
+		Eventually(reason).WithContext(ctx).WithTimeout(3 * time.Minute).WithPolling(time.Second).Should(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
+	}, NodeTimeout(threeRolls))
+
 	It("lets each Pod reach the ports that are for it", Label("network-policy"), func(ctx SpecContext) {
 		pods := zk.cluster.Kube.CoreV1().Pods(zk.Namespace)
 		got(pods.Create(ctx, harmlessPod(zk.Namespace, "caller", "sleep", "infinity"), metav1.CreateOptions{}))
@@ -62,7 +103,7 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 			patch := `[{"op": "add", "path": "/metadata/labels", "value": {` + labels + `}}]`
 			got(pods.Patch(ctx, "caller", types.JSONPatchType, []byte(patch), metav1.PatchOptions{}))
 			Await(ctx, time.Minute, fmt.Sprintf("a Pod with the labels {%s} reaches %s at the leader", labels, want), func(ctx context.Context) error {
-				const dial = `for port in 2181 2281 2888 3888 7000 8077 8078 8079; do ! timeout 2 bash -c ": </dev/tcp/$0/$port" || echo $port; done`
+				const dial = `for port in 2181 2281 2888 3888 7000 8075 8077 8078 8079; do ! timeout 2 bash -c ": </dev/tcp/$0/$port" || echo $port; done`
 				out, err := zk.cluster.Exec(ctx, zk.Namespace, "caller", "caller", nil, "bash", "-c", dial, zk.Host(zk.Leader()))
 				if open := strings.Join(strings.Fields(string(out)), " "); err == nil && open != want {
 					err = fmt.Errorf("it reaches %s", open)

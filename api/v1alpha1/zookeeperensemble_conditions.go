@@ -21,7 +21,7 @@ const (
 	// leader's. While it is false, a running ensemble is not Ready.
 	ConditionConsistent = "Consistent"
 	// ConditionSecure is true when no server accepts plaintext connections from the network or
-	// unauthenticated clients. It is present only if the spec has tls or authentication, and
+	// unauthenticated clients. Its message also says if the NetworkPolicy is not enforced. It
 	// does not affect Ready.
 	ConditionSecure = "Secure"
 	// ConditionBackedUp is true when the store contains everything that spec.backup requires.

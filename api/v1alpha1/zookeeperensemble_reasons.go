@@ -180,6 +180,10 @@ const (
 	ReasonNoUsableMember = "NoUsableMember"
 	// ReasonEndpointsNotReady: Every member serves, but the client Service does not route to all of them yet.
 	ReasonEndpointsNotReady = "EndpointsNotReady"
+	// ReasonCheckingClients: The client ports of an existing ensemble are about to be closed to other namespaces. The operator first gives clients a minute to reconnect. The ensemble is Stalled if it cannot find out who is connected.
+	ReasonCheckingClients = "CheckingClients"
+	// ReasonClientsNotAdmitted: The client ports stay open to all sources, because closing them would cut off a connected client. Repairs, scaling and updates continue.
+	ReasonClientsNotAdmitted = "ClientsNotAdmitted"
 	// ReasonObserveFailed: The operator cannot read the ensemble's objects. The servers keep running.
 	ReasonObserveFailed = "ObserveFailed"
 	// ReasonOtherOperator: Another operator manages the ensemble. If it is inactive for a minute, the ensemble is Stalled.
@@ -228,6 +232,8 @@ const (
 	ReasonAuthenticated = "Authenticated"
 	// ReasonNotConfirmed: Secure is unknown: a member does not respond, or could still restart with the previous revision.
 	ReasonNotConfirmed = "NotConfirmed"
+	// ReasonNetworkPolicyNotEnforced: Secure is false: the members rely on their NetworkPolicy, and the operator can reach a port that it denies.
+	ReasonNetworkPolicyNotEnforced = "NetworkPolicyNotEnforced"
 	// ReasonQuorumPlaintext: Secure is false: without quorum TLS, anyone who reaches the quorum port can read and change all data.
 	ReasonQuorumPlaintext = "QuorumPlaintext"
 	// ReasonClientPlaintext: Secure is false: port 2181 accepts plaintext until you require TLS.

@@ -95,8 +95,8 @@ type ClientService struct {
 	LoadBalancerClass string `json:"loadBalancerClass,omitempty"`
 
 	// loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
-	// such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
-	// balancers ignore them.
+	// such as 10.20.0.0/16. The NetworkPolicy admits them unless spec.network.clients is set.
+	// They do not restrict the Service's node port, and some load balancers ignore them.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -105,7 +105,8 @@ type ClientService struct {
 	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
 
 	// externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
-	// only to members on the node that received the connection. Defaults to Cluster.
+	// only to members on the node that received the connection. Defaults to Local for a load
+	// balancer whose source ranges the NetworkPolicy admits by address, and otherwise to Cluster.
 	// +optional
 	// +kubebuilder:validation:Enum=Cluster;Local
 	ExternalTrafficPolicy corev1.ServiceExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`

@@ -300,7 +300,9 @@ type Network struct {
 
 	// clients lists the Pods and IP ranges that can connect to the client port, in addition to
 	// the members, the operator and "kubectl zk shell". Changing it does not restart members.
-	// Defaults to all sources.
+	// Defaults to the Pods of the ensemble's namespace and the loadBalancerSourceRanges of its
+	// Services. A list replaces that default. To admit all sources, list an empty
+	// namespaceSelector and the ipBlocks 0.0.0.0/0 and ::/0.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1

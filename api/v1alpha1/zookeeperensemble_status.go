@@ -9,8 +9,8 @@ import (
 // to a minute while the leader is not committing or another operator manages the ensemble.
 type ZooKeeperEnsembleStatus struct {
 	// conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled,
-	// FaultTolerant, Consistent and ResourcePressure. Secure is present if the spec has tls or
-	// authentication, BackedUp if it has backup, and Migrated during and after a live migration.
+	// FaultTolerant, Consistent, ResourcePressure and Secure. BackedUp is present if the spec has
+	// backup, and Migrated during and after a live migration.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

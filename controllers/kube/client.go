@@ -16,6 +16,8 @@ type Client struct {
 	client.Client
 	// Live bypasses the cache, for decisions that are unsafe with stale data.
 	Live client.Reader
+	// Watched lists the only namespaces that the client may read. It is empty for all namespaces.
+	Watched []string
 
 	noops   noopWrites
 	version atomic.Uint32 // see [Client.SetKubernetes]

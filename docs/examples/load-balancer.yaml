@@ -10,11 +10,6 @@ spec:
   services:
     client:
       type: LoadBalancer
-      externalTrafficPolicy: Local
       loadBalancerSourceRanges: [10.0.0.0/8]
       annotations:
         external-dns.alpha.kubernetes.io/hostname: zk.example.com
-  network:
-    clients:
-      - podSelector: {}          # all Pods in this namespace
-      - ipBlock: {cidr: 10.0.0.0/8}

@@ -79,6 +79,7 @@ func setup(mgr ctrl.Manager, o options) error {
 			DomainDetected:   o.clusterDomain == "",
 		},
 	}
+	reconciler.Watched = o.namespaces()
 	if err := reconciler.SetupWithManager(mgr); err != nil {
 		return err
 	}

@@ -108,6 +108,10 @@ func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 			}[kind],
 		})
 	}
+	e.Status.Conditions = append(e.Status.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionSecure, Status: metav1.ConditionFalse, LastTransitionTime: e.CreationTimestamp, Reason: v1alpha1.ReasonClientPlaintext,
+		Message: "Anyone who can reach a port can write",
+	})
 	for ordinal := range int32(3) {
 		pod := fmt.Sprintf("%s-%d", name, ordinal)
 		e.Status.Members = append(e.Status.Members, v1alpha1.MemberStatus{

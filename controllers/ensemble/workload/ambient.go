@@ -24,7 +24,7 @@ func ambientIngress(
 	}
 	tunnel := networkingv1ac.NetworkPolicyIngressRule().
 		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(mesh.AmbientPort)))
-	if len(in.Ensemble.Spec.Network.Clients) > 0 || in.Spreads {
+	if !in.opensClientPorts() {
 		for _, rule := range rules {
 			tunnel.From = slices.Concat(tunnel.From, rule.From)
 		}
@@ -34,6 +34,12 @@ func ambientIngress(
 		probes.WithFrom(networkingv1ac.NetworkPolicyPeer().WithIPBlock(networkingv1ac.IPBlock().WithCIDR(source)))
 	}
 	return []*networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration{tunnel, probes}
+}
+
+// DeniesPortsToOperator reports whether a NetworkPolicy keeps the operator from some ports of the members. The tunnel
+// of ambient mode leads to all of them.
+func DeniesPortsToOperator(e *v1alpha1.ZooKeeperEnsemble) bool {
+	return e.Spec.Network.Policy != v1alpha1.NetworkPolicyDisabled && !mesh.IsAmbient(&e.Spec.Pod)
 }
 
 // ambientWarnings says that the NetworkPolicy cannot protect the quorum ports from meshed clients.

@@ -61,7 +61,7 @@ func (c *Config) Warnings() []string {
 // SpecWarnings returns those [Config.Warnings] that are not about spec.config. Each key is the path of a field.
 func (c *Config) SpecWarnings() []lint.Finding {
 	e := c.ensemble
-	return slices.Concat(unprotected(&e.Spec, WantedQuorumTLS(e) != zkconfig.QuorumPlain), ambientWarnings(e), zoneWarnings(e),
+	return slices.Concat(unprotected(&e.Spec, WantedQuorumTLS(e) != zkconfig.QuorumPlain), ambientWarnings(e), loadBalancerWarnings(e), zoneWarnings(e),
 		profileWarnings(e), heapFindings(e), ignoredMaxBuffer(e), missingFixes(e), untestedVersion(e))
 }
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
 func TestNetworkPolicyRestrictsMetricsPort(t *testing.T) {
@@ -16,7 +18,7 @@ func TestNetworkPolicyRestrictsMetricsPort(t *testing.T) {
 	for _, c := range []struct {
 		clients []networkingv1.NetworkPolicyPeer
 		open    []string
-	}{{nil, []string{"client"}}, {network("10.2.0.0/16"), nil}} {
+	}{{nil, nil}, {v1alpha1.AllClients(), []string{"client"}}, {network("10.2.0.0/16"), nil}} {
 		in := input()
 		in.Ensemble.Spec.Network.Metrics, in.Ensemble.Spec.Network.Clients = network(readers), c.clients
 		ports := map[string][]string{}

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -90,7 +91,8 @@ func TestSourceChangesOnlyTheNetworkPolicy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	after.NetworkPolicy.Spec.WithIngress(sourceIngress(source))
+	rules := &after.NetworkPolicy.Spec.Ingress
+	*rules = slices.Insert(*rules, len(*rules)-1, *sourceIngress(source)) // before that of the clients
 	if diff := cmp.Diff(after, during); diff != "" {
 		t.Error(diff)
 	}

@@ -20,7 +20,7 @@ const (
 )
 
 // networkPolicy closes the ports on which anyone could take part in an election, and those for
-// clients to all but spec.network.clients; to all clients while the data of a backup is being
+// clients to all but [Clients]; to all clients while the data of a backup is being
 // copied. Kubelets reach their own node's Pods under any policy, so probes need no rule.
 func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, error) {
 	e := in.Ensemble
@@ -32,7 +32,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 		open = append(open, *port.Name)
 	}
 	operator := []string{agentPort, tunnelPort}
-	if len(e.Spec.Network.Clients) > 0 || in.Spreads {
+	if !in.opensClientPorts() {
 		open, closed = nil, open
 	}
 	rules, err := openIngress(open, e.Spec.Network.Metrics)
@@ -58,7 +58,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 	}
 	if closed != nil && !in.Spreads {
 		clients := ingress(closed...)
-		if err := overlay(&clients.From, e.Spec.Network.Clients); err != nil {
+		if err := overlay(&clients.From, Clients(e)); err != nil {
 			return nil, err
 		}
 		rules = append(rules, clients.WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(shells(e.Name))))
@@ -66,6 +66,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 	rules = append(rules, ambientIngress(in, rules)...)
 	return networkingv1ac.NetworkPolicy(e.Name, e.Namespace).
 		WithLabels(Labels(e.Name)).
+		WithAnnotations(in.clientsAnnotations()).
 		WithOwnerReferences(ownerReference(e)).
 		WithSpec(networkingv1ac.NetworkPolicySpec().
 			WithPodSelector(members(e.Name)).

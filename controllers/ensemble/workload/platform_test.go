@@ -141,7 +141,7 @@ func TestTheNetworkPolicyAdmitsAmbientTraffic(t *testing.T) {
 		want    []string // the peers of the tunnel, then those of the probes
 	}{
 		"no mesh":          {v1alpha1.ServiceMeshDisabled, nil, false, nil},
-		"all clients":      {v1alpha1.ServiceMeshAmbient, nil, false, []string{"", probes}},
+		"all clients":      {v1alpha1.ServiceMeshAmbient, v1alpha1.AllClients(), false, []string{"", probes}},
 		"named clients":    {v1alpha1.ServiceMeshAmbient, clients, false, []string{withShell + " app=kafka zkensemble.dev/shell-of=zk", probes}},
 		"during a restore": {v1alpha1.ServiceMeshAmbient, clients, true, []string{own, probes}},
 	} {

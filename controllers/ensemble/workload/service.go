@@ -96,8 +96,8 @@ func serviceForClients(in Input, name string, asked *v1alpha1.ClientService) *co
 		service.Spec.WithLoadBalancerSourceRanges(asked.LoadBalancerSourceRanges...)
 	}
 	chooseFamilies(service.Spec, in.Ensemble.Spec.Network.IPFamily, asked.IPFamilyPolicy)
-	if asked.ExternalTrafficPolicy != "" {
-		service.Spec.WithExternalTrafficPolicy(asked.ExternalTrafficPolicy)
+	if policy := in.externalTrafficPolicy(asked); policy != "" {
+		service.Spec.WithExternalTrafficPolicy(policy)
 	}
 	if distribution := asked.TrafficDistribution; distribution != "" {
 		if in.PreferClose && distribution == corev1.ServiceTrafficDistributionPreferSameZone {

@@ -27,6 +27,7 @@ func statefulSet(in Input, g group, template hashedTemplate) (*appsv1ac.Stateful
 		}).
 		WithAnnotations(in.Volumes.Annotations()).
 		WithAnnotations(repositoryAnnotations(in)).
+		WithAnnotations(in.clientsAnnotations()).
 		WithAnnotations(optOuts(g.live(in))).
 		WithAnnotations(held(in, g.live(in), template.hash)).
 		WithOwnerReferences(ownerReference(e)).

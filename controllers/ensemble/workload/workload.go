@@ -59,6 +59,11 @@ type Input struct {
 	// Spreads says that the data with which the ensemble began is on its way to the other
 	// voters. No client is let in meanwhile: what it wrote would be on one disk.
 	Spreads bool
+	// StaysOpen says that the client ports admit all sources for now, although the spec has no network.clients:
+	// clients that the default does not admit may be using them. It is the caller's decision, see [StillOpen].
+	StaysOpen bool
+	// Deferred says that the update to this operator has not begun, so load balancers keep their traffic policy.
+	Deferred bool
 	// PreferClose says that the API server knows the traffic distribution PreferSameZone only by that older name.
 	PreferClose bool
 	// Life is that of the ensemble.

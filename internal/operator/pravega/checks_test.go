@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
@@ -113,7 +114,8 @@ func TestTakeover(t *testing.T) {
 			f.expectRefused(reasonExistingData, "Pod old-0")
 			f.remove(pod)
 			f.expect(conditionFieldsApplied, "False FieldsNotApplied", "spec.pod.labels.solr-cloud differs")
-			equal(f, "the generation", f.ensemble("zk").Generation, 1)
+			want.Spec.Network.Clients = v1alpha1.AllClients()
+			equal(f, "the spec after the takeover", f.ensemble("zk").Spec, want.Spec)
 
 			f.edit(f.resource, "spec: {replicas: 5, config: {initLimit: 20}}")
 			f.expectServed()

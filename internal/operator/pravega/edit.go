@@ -29,6 +29,9 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 		t.inherit(last)
 	}
 	e.Spec.Replicas = t.spec.Replicas // clients compute their host names from the resource
+	if workload.UsesDefaultClients(e) {
+		e.Spec.Network.Clients = v1alpha1.AllClients() // the resource cannot list its clients, and Pravega's operator admits all
+	}
 	return nil
 }
 

@@ -62,6 +62,22 @@ func TestEditsKeepTheUsersFieldsAndTheVersion(t *testing.T) {
 	equal(f, "the spec", f.ensemble(created).Spec, want.Spec)
 }
 
+func TestTheEnsembleAdmitsAllClientsUnlessItListsSome(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{replicas: 3}")
+	f.expectServed()
+	equal(f, "the clients of a new ensemble", f.ensemble(created).Spec.Network.Clients, v1alpha1.AllClients())
+	for _, step := range []struct {
+		network string
+		clients int
+	}{{"{clients: null}", len(v1alpha1.AllClients())}, {"{clients: [{podSelector: {}}]}", 1}, {"{clients: null, policy: Disabled}", 0}} {
+		f.edit(f.ensemble(created), "spec: {network: "+step.network+"}")
+		f.expect(conditionFieldsApplied, "True AsSpecified")
+		equal(f, "the number of clients after "+step.network, len(f.ensemble(created).Spec.Network.Clients), step.clients)
+	}
+}
+
 func TestAnotherTranslationChangesNoEnsemble(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
@@ -23,10 +25,12 @@ type securitySummary struct {
 	Authentication         cli.List[string]       `json:"authentication"`
 	AuthenticationRequired cli.List[string]       `json:"authenticationRequired"`
 	NetworkPolicy          v1alpha1.NetworkPolicy `json:"networkPolicy"`
-	// ClientsRestricted means that the NetworkPolicy opens the client port only to spec.network.clients.
+	// ClientsRestricted means that the NetworkPolicy opens the client port only to spec.network.clients, or to its default.
 	ClientsRestricted bool `json:"clientsRestricted"`
 	// Pending means that the operator has not confirmed that all members run with this spec.
 	Pending bool `json:"pending"`
+
+	defaultClients bool // the operator has applied the default
 }
 
 func summarizeSecurity(e *v1alpha1.ZooKeeperEnsemble) securitySummary {
@@ -36,7 +40,9 @@ func summarizeSecurity(e *v1alpha1.ZooKeeperEnsemble) securitySummary {
 		NetworkPolicy: cmp.Or(spec.Network.Policy, v1alpha1.NetworkPolicyEnabled),
 		Pending:       kube.ConditionOf(e, v1alpha1.ConditionReady).Reason != v1alpha1.ReasonAsSpecified,
 	}
-	found.ClientsRestricted = found.NetworkPolicy != v1alpha1.NetworkPolicyDisabled && len(spec.Network.Clients) > 0
+	secure := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionSecure)
+	found.defaultClients = workload.UsesDefaultClients(e) && secure != nil && !strings.Contains(secure.Message, workload.StaysOpenMessage)
+	found.ClientsRestricted = found.defaultClients || len(spec.Network.Clients) > 0 && !spec.Network.AdmitsAllClients()
 	if reached := cmp.Or(e.Status.TLS.Quorum, zkconfig.QuorumPlain.String()); reached != workload.WantedQuorumTLS(e).String() {
 		found.QuorumTLSStage = reached
 		if e.Status.ObservedGeneration == 0 {
@@ -95,6 +101,8 @@ func (s securitySummary) networkText() string {
 	switch {
 	case s.NetworkPolicy == v1alpha1.NetworkPolicyDisabled:
 		return string(s.NetworkPolicy)
+	case s.defaultClients:
+		return string(s.NetworkPolicy) + "; the client port is open to this namespace and its load balancers"
 	case s.ClientsRestricted:
 		return string(s.NetworkPolicy) + "; the client port is open to spec.network.clients"
 	default:

@@ -119,7 +119,7 @@ func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev
 	}
 	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")})
 	command = append(command, "zkCli.sh")
-	if network := e.Spec.Network; tunnels || len(network.Clients) > 0 || network.Policy == v1alpha1.NetworkPolicyIngressAndEgress {
+	if tunnels || e.Spec.Network.Policy != v1alpha1.NetworkPolicyDisabled {
 		command = append(command, "-waitforconnection") // a network plugin can admit a new Pod some seconds after it starts
 	}
 	return append(command, "-server", fmt.Sprintf("%s:%d", host, port))

@@ -1794,7 +1794,9 @@ spec:
                     description: |-
                       clients lists the Pods and IP ranges that can connect to the client port, in addition to
                       the members, the operator and "kubectl zk shell". Changing it does not restart members.
-                      Defaults to all sources.
+                      Defaults to the Pods of the ensemble's namespace and the loadBalancerSourceRanges of its
+                      Services. A list replaces that default. To admit all sources, list an empty
+                      namespaceSelector and the ipBlocks 0.0.0.0/0 and ::/0.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -4499,7 +4501,8 @@ spec:
                         externalTrafficPolicy:
                           description: |-
                             externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
-                            only to members on the node that received the connection. Defaults to Cluster.
+                            only to members on the node that received the connection. Defaults to Local for a load
+                            balancer whose source ranges the NetworkPolicy admits by address, and otherwise to Cluster.
                           enum:
                           - Cluster
                           - Local
@@ -4535,8 +4538,8 @@ spec:
                         loadBalancerSourceRanges:
                           description: |-
                             loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
-                            such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
-                            balancers ignore them.
+                            such as 10.20.0.0/16. The NetworkPolicy admits them unless spec.network.clients is set.
+                            They do not restrict the Service's node port, and some load balancers ignore them.
                           items:
                             maxLength: 64
                             type: string
@@ -4623,7 +4626,8 @@ spec:
                       externalTrafficPolicy:
                         description: |-
                           externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
-                          only to members on the node that received the connection. Defaults to Cluster.
+                          only to members on the node that received the connection. Defaults to Local for a load
+                          balancer whose source ranges the NetworkPolicy admits by address, and otherwise to Cluster.
                         enum:
                         - Cluster
                         - Local
@@ -4659,8 +4663,8 @@ spec:
                       loadBalancerSourceRanges:
                         description: |-
                           loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
-                          such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
-                          balancers ignore them.
+                          such as 10.20.0.0/16. The NetworkPolicy admits them unless spec.network.clients is set.
+                          They do not restrict the Service's node port, and some load balancers ignore them.
                         items:
                           maxLength: 64
                           type: string
@@ -4747,7 +4751,8 @@ spec:
                       externalTrafficPolicy:
                         description: |-
                           externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
-                          only to members on the node that received the connection. Defaults to Cluster.
+                          only to members on the node that received the connection. Defaults to Local for a load
+                          balancer whose source ranges the NetworkPolicy admits by address, and otherwise to Cluster.
                         enum:
                         - Cluster
                         - Local
@@ -4783,8 +4788,8 @@ spec:
                       loadBalancerSourceRanges:
                         description: |-
                           loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
-                          such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
-                          balancers ignore them.
+                          such as 10.20.0.0/16. The NetworkPolicy admits them unless spec.network.clients is set.
+                          They do not restrict the Service's node port, and some load balancers ignore them.
                         items:
                           maxLength: 64
                           type: string
@@ -5429,8 +5434,8 @@ spec:
               conditions:
                 description: |-
                   conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled,
-                  FaultTolerant, Consistent and ResourcePressure. Secure is present if the spec has tls or
-                  authentication, BackedUp if it has backup, and Migrated during and after a live migration.
+                  FaultTolerant, Consistent, ResourcePressure and Secure. BackedUp is present if the spec has
+                  backup, and Migrated during and after a live migration.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -91,7 +91,7 @@ func TestFullSecurityTakesThreeRollingUpdatesAndOneReconfig(t *testing.T) {
 
 	h.change(e, requiresNothing)
 	h.AwaitSettled(e)
-	if !h.allHaveAccess(zkconfig.ClientAccess{}) || meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionSecure) != nil {
+	if !h.allHaveAccess(zkconfig.ClientAccess{}) || !meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionSecure) {
 		t.Errorf("it is not as before: %+v", e.Status)
 	}
 }

@@ -58,6 +58,8 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 	}
 	in.PreferClose = ob.kubernetesVersion().Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing() && !snap.AnyMember(state.IsUnusable), snap.HasServed()
+	in.StaysOpen = snap.Network.StaysOpen
+	in.Deferred = in.StaysOpen && snap.Facts.Update.Paused && !snap.RunsCurrentAgent()
 	in.Unstarted = newestIsUnstarted(snap)
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))

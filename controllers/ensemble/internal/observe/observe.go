@@ -48,6 +48,8 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"check the superuser Secret", validateSuperuser},
 		{"check the client TLS Secret", ob.validateClientTLS},
 		{"detect OpenShift", ob.observeOpenShift},
+		{"check the connected clients", ob.observeClientPorts},
+		{"test the NetworkPolicy", ob.observeEnforcement},
 		{"compute the desired objects", ob.observeDesired},
 		{"read the Services", ob.observeServices},
 		{"check the volume sizes", ob.observeVolumes},

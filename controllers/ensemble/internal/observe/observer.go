@@ -60,6 +60,8 @@ type Caches struct {
 	zooCfgs          zooCfgCache
 	polls            polls
 	deletions        state.Cache[map[int64]deletionReport] // by server ID
+	clientWatches    state.Cache[clientWatch]
+	policyTests      state.Cache[*policyTest]
 	Comparisons      comparisons
 	Trees            treeChecks
 	upgrades         upgradeQueue
@@ -89,6 +91,8 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.zooCfgs.Delete(ensemble)
 	c.deletions.Delete(ensemble)
 	c.polls.Delete(ensemble)
+	c.clientWatches.Delete(ensemble)
+	c.policyTests.Delete(ensemble)
 	c.Trees.forget(ensemble)
 	c.upgrades.forget(ensemble)
 	c.Comparisons.Delete(ensemble)

@@ -119,15 +119,16 @@ func (r *Reconciler) otherOwnerMessage(e *v1alpha1.ZooKeeperEnsemble, ownership 
 // kept, but availability and fault tolerance become Unknown.
 func SetUnmanaged(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, message string) {
 	s.ObservedGeneration, s.Activity, s.Progress = generation, message, ""
-	for _, c := range append([]metav1.Condition{
+	for _, c := range []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionFaultTolerant, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionConsistent, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionResourcePressure, Status: metav1.ConditionUnknown},
+		{Type: v1alpha1.ConditionSecure, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionReconciling, Status: metav1.ConditionFalse},
 		{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue},
-	}, status.UnknownSecurity(s, v1alpha1.ReasonOtherOperator, message)...) {
+	} {
 		c.Reason, c.Message = v1alpha1.ReasonOtherOperator, message
 		kube.SetCondition(&s.Conditions, generation, c)
 	}

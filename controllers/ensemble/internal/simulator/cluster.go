@@ -160,14 +160,17 @@ func (h *Cluster) ReadCached(name string, into client.Object) bool {
 	return err == nil
 }
 
-// Pods returns the Pods by name.
+// ClientLabel marks a Pod that runs no server.
+const ClientLabel = "client"
+
+// Pods returns the Pods by name, except those with [ClientLabel].
 func (h *Cluster) Pods() map[string]*corev1.Pod {
 	h.Helper()
 	var list corev1.PodList
 	h.ReadList(&list)
 	pods := map[string]*corev1.Pod{}
 	for i := range list.Items {
-		if list.Items[i].Labels[v1alpha1.LabelArchiveOf] == "" { // not the Pod of a Job
+		if labels := list.Items[i].Labels; labels[v1alpha1.LabelArchiveOf] == "" && labels[ClientLabel] == "" { // not the Pod of a Job or client
 			pods[list.Items[i].Name] = &list.Items[i]
 		}
 	}

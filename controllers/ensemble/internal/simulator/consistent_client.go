@@ -121,8 +121,9 @@ func (c *consistentClient) Get(ctx context.Context, key client.ObjectKey, into c
 
 // List implements [client.Reader].
 func (c *consistentClient) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
-	namespace := new(client.ListOptions).ApplyOptions(opts).Namespace
-	if namespace == "" || informers[kindOf(into)] == nil {
+	options := new(client.ListOptions).ApplyOptions(opts)
+	namespace := options.Namespace
+	if namespace == "" || informers[kindOf(into)] == nil || options.Limit > 0 { // an informer has no pages
 		return c.Client.List(ctx, into, opts...)
 	}
 	if err := c.read(ctx, namespace, into, func(r client.Reader) error { return r.List(ctx, into, opts...) }); err != nil {

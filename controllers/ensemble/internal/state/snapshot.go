@@ -83,6 +83,7 @@ type Snapshot struct {
 	DroppedProtections []string // protections of retained PVCs that the spec lacks
 
 	Migration Migration
+	Network   Network
 	Admission Admission
 	DNS       DNSCheck
 	Data      DataCheck

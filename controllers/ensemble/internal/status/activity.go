@@ -45,6 +45,9 @@ func activityMessage(snap *state.Snapshot, d plan.Decision) string {
 	if AwaitsEndpoints(snap, d) {
 		return snap.Endpoints.Problem
 	}
+	if closesClientPorts(snap, d) {
+		return closingMessage(snap)
+	}
 	if d.Problem != plan.NoPodProblem {
 		return recreatingMessage(snap, d)
 	}

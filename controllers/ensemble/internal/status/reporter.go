@@ -105,13 +105,13 @@ func UnknownConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, re
 	stalled := current && previous.Status == metav1.ConditionTrue
 	all := []metav1.Condition{
 		unknown(v1alpha1.ConditionAvailable), unknown(v1alpha1.ConditionReady), unknown(v1alpha1.ConditionFaultTolerant),
-		unknown(v1alpha1.ConditionConsistent), unknown(v1alpha1.ConditionResourcePressure),
+		unknown(v1alpha1.ConditionConsistent), unknown(v1alpha1.ConditionResourcePressure), unknown(v1alpha1.ConditionSecure),
 		kube.Condition(v1alpha1.ConditionReconciling, !stalled, reason, message),
 	}
 	if !current {
 		all = append(all, kube.Condition(v1alpha1.ConditionStalled, false, reason, message))
 	}
-	return append(all, UnknownSecurity(s, reason, message)...)
+	return all
 }
 
 // Write updates the status with a single patch if it has changed, and returns the resulting status.

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,17 +17,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// setSecureCondition sets the Secure condition if the spec configures TLS or authentication, and removes it
-// otherwise.
+// setSecureCondition sets the Secure condition.
 func setSecureCondition(snap *state.Snapshot, conditions *[]metav1.Condition) {
-	if s := &snap.Ensemble.Spec; s.TLS == (v1alpha1.TLS{}) && s.Authentication.SASL == nil {
-		meta.RemoveStatusCondition(conditions, v1alpha1.ConditionSecure)
-		return
-	}
 	c := secureCondition(snap)
 	if c.Status == metav1.ConditionTrue && !snap.QuorumTLS.Settled && !meta.IsStatusConditionTrue(*conditions, c.Type) {
 		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNotConfirmed
 		c.Message = "The Pod template is secure, but not every member has served with the newest revision yet"
+	}
+	c.Message += ". " + reachMessage(snap)
+	if c.Status == metav1.ConditionFalse && snap.Network.NotEnforced { // with TLS and authentication, security does not depend on the policy
+		c.Reason = v1alpha1.ReasonNetworkPolicyNotEnforced
 	}
 	kube.SetCondition(conditions, snap.Ensemble.Generation, c)
 }
@@ -68,11 +68,19 @@ func requiresClientCertificates(snap *state.Snapshot) bool {
 	})
 }
 
-// UnknownSecurity returns the Secure condition with status Unknown, for use when the ensemble is not
-// observed. It returns nil if the status has no such condition.
-func UnknownSecurity(s *v1alpha1.ZooKeeperEnsembleStatus, reason, message string) []metav1.Condition {
-	if meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSecure) == nil {
-		return nil
+// reachMessage says who can reach the client ports. It never says that the NetworkPolicy is enforced.
+func reachMessage(snap *state.Snapshot) string {
+	var parts []string
+	if snap.Network.NotEnforced {
+		parts = append(parts, state.NotEnforcedMessage+": the operator can reach a port that the policy denies. Check the network plugin")
 	}
-	return []metav1.Condition{{Type: v1alpha1.ConditionSecure, Status: metav1.ConditionUnknown, Reason: reason, Message: message}}
+	switch network := &snap.Ensemble.Spec.Network; {
+	case network.Policy == v1alpha1.NetworkPolicyDisabled:
+		parts = append(parts, "The ensemble has no NetworkPolicy (spec.network.policy)")
+	case snap.Network.StaysOpen:
+		parts = append(parts, workload.StaysOpenMessage)
+	case network.AdmitsAllClients():
+		parts = append(parts, "The NetworkPolicy admits all sources to the client ports (spec.network.clients)")
+	}
+	return cmp.Or(strings.Join(parts, ". "), "If the NetworkPolicy is enforced, it limits who can reach the ports (spec.network.clients)")
 }

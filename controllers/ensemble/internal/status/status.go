@@ -164,6 +164,9 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 	if d.Blocked != "" { // the backup controller relies on this reason to ignore the spec
 		d = plan.Decision{Action: plan.Wait, Reason: d.Blocked, Stalled: true}
 	}
+	if closesClientPorts(snap, d) {
+		d = closingDecision(&snap.Network)
+	}
 	if AwaitsEndpoints(snap, d) {
 		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
 	}

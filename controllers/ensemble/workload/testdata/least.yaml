@@ -141,6 +141,7 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
+    zkensemble.dev/clients: applied
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
     zkensemble.dev/template-hash: 9a14ee5a20
     zkensemble.dev/version: 3.9.5

@@ -162,6 +162,7 @@ metadata:
     downscaler/exclude: "true"
     reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
+    zkensemble.dev/clients: applied
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,g1,mesh-opt-out,safe-sync,quorum-tls,min-zones
     zkensemble.dev/template-hash: 14f0a40687
     zkensemble.dev/version: 3.9.5
@@ -495,6 +496,8 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
+  annotations:
+    zkensemble.dev/clients: applied
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
     app.kubernetes.io/name: zookeeper
@@ -511,10 +514,6 @@ metadata:
 spec:
   ingress:
   - ports:
-    - port: client
-      protocol: TCP
-    - port: client-tls
-      protocol: TCP
     - port: metrics
       protocol: TCP
   - from:
@@ -527,6 +526,10 @@ spec:
     - port: election
       protocol: TCP
     - port: agent
+      protocol: TCP
+    - port: client
+      protocol: TCP
+    - port: client-tls
       protocol: TCP
     - port: 2889
       protocol: TCP
@@ -542,12 +545,26 @@ spec:
       protocol: TCP
     - port: tunnel
       protocol: TCP
+    - port: client
+      protocol: TCP
+    - port: client-tls
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           zkensemble.dev/shell-of: zk
     ports:
     - port: tunnel
+      protocol: TCP
+  - from:
+    - podSelector: {}
+    - podSelector:
+        matchLabels:
+          zkensemble.dev/shell-of: zk
+    ports:
+    - port: client
+      protocol: TCP
+    - port: client-tls
       protocol: TCP
   podSelector:
     matchLabels:

@@ -71,6 +71,7 @@ func ensembles() *dashboard.DashboardBuilder {
 			query("{{condition}}", truth(".+"))).
 			Mappings(truths("green", "red")).
 			OverrideByName("Stalled", mapped(truths("red", "green"))).
+			OverrideByName("Secure", mapped(truths("green", "yellow"))). // false is the default, and no fault
 			OverrideByName("Reconciling", mapped(truths("blue", "green")))).
 		WithRow(dashboard.NewRowBuilder("Clients")).
 		WithPanel(graph("reqps", "Requests", "Packets that clients sent, pings included.",
