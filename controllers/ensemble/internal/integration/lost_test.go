@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 )
 
@@ -149,6 +151,41 @@ func TestStoreThatDoesNotAnswerIsNotEmpty(t *testing.T) {
 		e.Annotations = map[string]string{v1alpha1.AnnotationIgnoreEarlierBackups: skip}
 	})
 	fails()
+}
+
+// The Pod of a Job whose Secret is missing never starts, so the Job never fails.
+func TestBlockedStoreCheckStallsAfterAGracePeriod(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	e := h.createEnsemble(1, withBackup)
+	job := h.awaitStoreCheck()
+	pod := &corev1.Pod{ObjectMeta: job.Spec.Template.ObjectMeta, Spec: job.Spec.Template.Spec}
+	pod.Namespace, pod.GenerateName, pod.Spec.NodeName = h.Namespace, job.Name, "node"
+	h.Must(h.Create(t.Context(), pod))
+	waiting := &corev1.ContainerStateWaiting{Reason: "CreateContainerConfigError", Message: `secret "s3" not found`}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Waiting: waiting}}}
+	h.Must(h.Status().Update(t.Context(), pod))
+	h.Eventually("the status says why the check waits", func() bool {
+		return h.Reason(e, v1alpha1.ConditionReconciling, metav1.ConditionTrue) == v1alpha1.ReasonCheckingStore && activityHas(e, waiting.Message)
+	})
+	h.Advance(2 * time.Minute)
+	if h.awaitStalled(e, v1alpha1.ReasonCheckingStore); !activityHas(e, waiting.Message, "=unchecked-") {
+		t.Errorf("the status says %q", e.Status.Activity)
+	}
+	h.expectNoMembers()
+	h.passStoreCheck()
+	h.awaitReady(e)
+}
+
+func TestStoreCheckSurvivesACrashAfterEveryWrite(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	*h.Operators[0].Faults = simulator.Faults{Every: 1, Crash: true}
+	e := h.lostEnsemble()
+	h.expectNoMembers()
+	h.annotateAsAdvised(e)
+	h.passStoreCheck()
+	h.awaitReady(e)
 }
 
 func TestResultOfAnotherStoreIsNotUsed(t *testing.T) {
