@@ -16,7 +16,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 const (
@@ -95,6 +97,9 @@ func TestLostEnsembleWaitsForAFreshStart(t *testing.T) {
 	e := h.lostEnsemble()
 	if !activityHas(e, "2026-12-22T08:15:00Z", "kubectl zk restore zk -n "+h.Namespace+" --from-archive --in-place --source-uid 1c2d3e4f;") {
 		t.Errorf("the status says %q", e.Status.Activity)
+	}
+	if set := (&appsv1.StatefulSet{}); !h.Read("zk", set) || workload.QuorumTLSOf(&set.Spec.Template.Spec) != zkconfig.QuorumOnly {
+		t.Error("the first members would start without quorum TLS")
 	}
 	stalled := e.Status.DeepCopy()
 

@@ -55,25 +55,25 @@ func TestAFreshStartCoversOnlyTheArchivesItNames(t *testing.T) {
 		want       string // the newest archive, the value that abandons all, and whether they are concurrent
 	}{
 		{nil, "", ""},
-		{one, "", "aaaaaaaa aaaaaaaa false"},
-		{one, "true", "aaaaaaaa aaaaaaaa false"},
-		{one, "unchecked-aaaaaaaa", "aaaaaaaa aaaaaaaa false"},
-		{one, "aaaa", "aaaaaaaa aaaaaaaa false"},
-		{one, `"$(HOME)`, "aaaaaaaa aaaaaaaa false"},
+		{one, "", "aaaaaaaa/aaaaaaaa/false"},
+		{one, "true", "aaaaaaaa/aaaaaaaa/false"},
+		{one, "unchecked-aaaaaaaa", "aaaaaaaa/aaaaaaaa/false"},
+		{one, "aaaa", "aaaaaaaa/aaaaaaaa/false"},
+		{one, `"$(HOME)`, "aaaaaaaa/aaaaaaaa/false"},
 		{one, "aaaaaaaa", ""},
 		{one, "aaaaaaaa-0a1b-4c2d-8e3f-5a6b7c8d9e0f", ""},
-		{successive, "aaaaaaaa", "cccccccc cccccccc false"},
-		{successive, "bbbbbbbb", "cccccccc cccccccc false"},
+		{successive, "aaaaaaaa", "cccccccc/cccccccc/false"},
+		{successive, "bbbbbbbb", "cccccccc/cccccccc/false"},
 		{successive, "cccccccc", ""},
-		{overlapping, "", "aaaaaaaa aaaaaaaa,bbbbbbbb true"},
-		{overlapping, "aaaaaaaa", "bbbbbbbb aaaaaaaa,bbbbbbbb false"},
+		{overlapping, "", "aaaaaaaa/aaaaaaaa,bbbbbbbb/true"},
+		{overlapping, "aaaaaaaa", "bbbbbbbb/aaaaaaaa,bbbbbbbb/false"},
 		{overlapping, "aaaaaaaa, bbbbbbbb", ""},
-		{map[string][]int{"11111111": {1}}, "11111111", "11111111  false"}, // its own
+		{map[string][]int{"11111111": {1}}, "11111111", "11111111//false"}, // its own
 	} {
 		code, found := checkStore(t, storeWith(t, c.archives), c.annotation)
 		got := ""
 		if found != nil {
-			got = fmt.Sprintf("%s %s %t", found.Newest.UID, found.Abandon, found.Concurrent)
+			got = fmt.Sprintf("%s/%s/%t", found.Newest.UID, found.Abandon, found.Concurrent)
 		}
 		if got != c.want || (code == 0) != (c.want == "") {
 			t.Errorf("%v with %q: exit code %d and %q, want %q", c.archives, c.annotation, code, got, c.want)
