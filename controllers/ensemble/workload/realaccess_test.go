@@ -23,6 +23,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
 
+func TestRealServerWithoutClientTLSHasATunnel(t *testing.T) {
+	m := newRenderedPod(t, zkserver.Newest)
+	m.start(func(*v1alpha1.ZooKeeperEnsembleSpec) {})
+	m.addr = "127.0.0.2:8077"
+	m.unlistPorts()
+}
+
 // TestRealServersCloseThePlaintextPortWhenTLSIsRequired runs the real agent and a real server with the operator's Pod
 // template. No certificate is ever mounted: the operator must connect without one.
 func TestRealServersCloseThePlaintextPortWhenTLSIsRequired(t *testing.T) {

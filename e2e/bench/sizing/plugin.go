@@ -83,10 +83,11 @@ func loopbackCluster(hosts []string) (*kube.Cluster, error) {
 	if e.Status.Leader == "" {
 		e.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupAwaited}}
 	}
-	pods := podHosts{}
+	pods, objects := podHosts{}, fake.NewClientBuilder()
 	for i, host := range hosts {
 		pod := workload.PodName(name, int32(i))
 		pods[pod], e.Status.Members = host, append(e.Status.Members, v1alpha1.MemberStatus{Pod: pod, Role: v1alpha1.MemberRoleVoter})
+		objects.WithObjects(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod}})
 	}
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: workload.SuperuserName(name)},
@@ -96,7 +97,7 @@ func loopbackCluster(hosts []string) (*kube.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &kube.Cluster{Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(e, secret).Build(), Namespace: namespace, Pods: pods}, nil
+	return &kube.Cluster{Client: objects.WithScheme(scheme).WithObjects(e, secret).Build(), Namespace: namespace, Pods: pods}, nil
 }
 
 // podHosts replaces port forwarding with the members' loopback addresses.
