@@ -134,7 +134,6 @@ func TestRealServerWithoutInotifyReportsAStaleCertificate(t *testing.T) {
 		secure(s)
 		s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired}
 	}
-	stageKey(t, m.root+agentapi.StagedTLSDir)
 	certify(time.Hour)
 	m.start(encrypted)
 	awaitReport("the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
@@ -172,6 +171,7 @@ func newRenderedPod(t *testing.T, release string) *renderedPod {
 	for _, folder := range folders {
 		require.NoError(m, os.MkdirAll(m.root+folder, 0o700))
 	}
+	stageKey(t, m.root+agentapi.StagedTLSDir)
 	m.program = zkserver.Build(t, "zookeeper-agent")
 	m.write("/server", m.jvm().Script(""))
 	m.write(agentapi.SuperuserDir+"/"+agentapi.Digest, agentapi.SuperuserDigest(superPassword))
