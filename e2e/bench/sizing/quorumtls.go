@@ -16,17 +16,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// valueSizes are the compared sizes, with the writes of one round.
+// valueSizes are the compared sizes, with the writes of one round. The warm-up rounds let the servers compile their
+// code, and are not reported.
 var valueSizes = []struct {
-	name          string
-	bytes, writes int
-}{{"100 B", 100, 10_000}, {"100 kB", 100_000, 500}}
+	name                        string
+	bytes, writes, warmUpRounds int
+}{{"100 B", 100, 10_000, 15}, {"100 kB", 100_000, 300, 5}}
 
 const (
 	// writtenZnodes keeps the tree small, so that snapshots of large values take little time.
 	writtenZnodes = 64
-	// warmUpRounds let the servers compile their code. They are not reported.
-	warmUpRounds = 6
 	// clockTick is the unit of the CPU times in /proc.
 	clockTick = 10 * time.Millisecond
 )
@@ -60,7 +59,7 @@ func compareQuorumTLS(ctx context.Context, out io.Writer, o *options) error {
 		load := *o
 		load.dataBytes, load.writes = size.bytes, size.writes
 		var costs [2][]writeCost
-		for round := range warmUpRounds + o.quorumTLS {
+		for round := range size.warmUpRounds + o.quorumTLS {
 			for turn := range ensembles {
 				i := (round + turn) % len(ensembles)
 				cost, err := ensembles[i].measureWrites(ctx, &load)
@@ -70,7 +69,7 @@ func compareQuorumTLS(ctx context.Context, out io.Writer, o *options) error {
 				costs[i] = append(costs[i], cost)
 			}
 		}
-		fmt.Fprint(out, costRows(size.name, costs[0][warmUpRounds:], costs[1][warmUpRounds:]))
+		fmt.Fprint(out, costRows(size.name, costs[0][size.warmUpRounds:], costs[1][size.warmUpRounds:]))
 	}
 	return nil
 }

@@ -40,6 +40,8 @@ func (k *Keys) Properties(way zkconfig.QuorumTLS, watches bool) zkconfig.Propert
 		"ssl.quorum.trustStore.location": k.path(agentapi.QuorumTrust),
 		"sslQuorumReloadCertFiles":       strconv.FormatBool(watches),
 		"ssl.quorum.clientAuth":          "need",
+		// Java prefers AES-256, which is slower. ZooKeeper 3.7 and 3.8 use TLS 1.2, with a suite for each type of key.
+		"ssl.quorum.ciphersuites": "TLS_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
 		// Only members have the key, so host name verification adds nothing.
 		"ssl.quorum.hostnameVerification": "false",
 		// Closing a TLS connection waits for the peer, which may be down.
