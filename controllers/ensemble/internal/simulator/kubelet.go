@@ -44,6 +44,8 @@ type Kubelet struct {
 	expands bool
 	// CompletesOnDelete says that currentRevision also advances under OnDelete, as from Kubernetes 1.37 on.
 	CompletesOnDelete bool
+	// TunnellessAgent is an image whose Pods open no tunnel without client TLS, like those of 0.3.0.
+	TunnellessAgent string
 	// denyDisruption says that no disruption is allowed.
 	denyDisruption bool
 	// bindless says that no claim gets a volume any more.

@@ -185,6 +185,10 @@ func (k *Kubelet) createPVCs(ctx context.Context, set *appsv1.StatefulSet, ordin
 
 func (k *Kubelet) createPod(ctx context.Context, set *appsv1.StatefulSet, ordinal int32, revision string) error {
 	template := k.Templates[revision].DeepCopy()
+	if slices.ContainsFunc(template.Spec.InitContainers, func(c corev1.Container) bool { return c.Image == k.TunnellessAgent }) {
+		server := &template.Spec.Containers[0]
+		server.Env = slices.DeleteFunc(server.Env, workload.SetsTunnel)
+	}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: podOf(set, ordinal), Namespace: k.namespace, Annotations: template.Annotations,
