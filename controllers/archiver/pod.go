@@ -225,8 +225,11 @@ func (in Input) config(store *v1alpha1.Store) contract.Config {
 // mountDigest mounts the superuser digest, which authenticates to the agents. The password is never mounted.
 func (in Input) mountDigest(pod *corev1.PodSpec, c *corev1.Container) {
 	at := corev1.VolumeMount{Name: "superuser", MountPath: contract.SuperuserDir, ReadOnly: true}
-	mount(pod, c, at, secret(in.Ensemble.Name+"-superuser", contract.Digest))
+	mount(pod, c, at, secret(SuperuserName(in.Ensemble.Name), contract.Digest))
 }
+
+// SuperuserName returns the name of the Secret with the archiver's [contract.Digest].
+func SuperuserName(ensemble string) string { return ensemble + "-superuser" }
 
 // mount adds a volume to a Pod and a container. Equal sources share a volume, because the kubelet cannot mount a PVC twice in one Pod.
 func mount(pod *corev1.PodSpec, c *corev1.Container, at corev1.VolumeMount, source corev1.VolumeSource) {

@@ -15,7 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/backup/archive/contract"
 )
@@ -46,7 +46,7 @@ func (r *Reconciler) fetchState(ctx context.Context, seen *observed) (state *con
 
 // requestBackup sends a signed request, and keeps the nonce for the next one.
 func (r *Reconciler) requestBackup(ctx context.Context, seen *observed, name, request string) error {
-	secret, key := &corev1.Secret{}, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: workload.SuperuserName(seen.ensemble.Name)}
+	secret, key := &corev1.Secret{}, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: archiver.SuperuserName(seen.ensemble.Name)}
 	if _, err := r.FindLive(ctx, key, secret); err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ const (
 )
 
 // EnvSuperuserPassword has the password for [FlagRelayTo].
-const EnvSuperuserPassword = "SUPERUSER_PASSWORD" //nolint:gosec // This is the name of a variable.
+const EnvSuperuserPassword = "SUPERUSER_PASSWORD"
 
 // Flags that the operator passes to the command [Run].
 const (

@@ -42,18 +42,24 @@ func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec)
 		return fmt.Errorf("%s does not request client certificates: omit --%s, or set spec.tls.client.clientCAs", e.Name, certificateFlag)
 	case id.user != "" && !users:
 		return fmt.Errorf("%s has no SASL passwords: omit --%s, or set spec.authentication.sasl.usersSecretName", e.Name, userFlag)
-	case id.usesTunnel(e, members) && !workload.AlwaysTunnels(members):
-		return fmt.Errorf("the members of %s have an earlier agent, to which --%s would send the password in plain text: "+
-			"let the operator update them first; kubectl zk why %[1]s shows what the update waits for", e.Name, superuserFlag)
 	case id.certificate != "":
 		return nil // a certificate is enough wherever one is accepted
 	}
 	access, loginSuffices := workload.AccessOf(members), slices.Contains(auth.RequireAnyOf, v1alpha1.SchemeSASL)
 	needsCertificate := hasNoPlaintext(members) && workload.WantsCertificates(e)
 	if !needsCertificate && (!access.Authenticated || (loginSuffices && id.user != "")) {
-		return nil
+		return id.checkTunnel(e, members)
 	}
 	return missingCredentialsError(e.Name, certificates, users && loginSuffices && !needsCertificate)
+}
+
+// checkTunnel rejects a shell that needs the tunnel if the members have none.
+func (id identity) checkTunnel(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) error {
+	if !id.usesTunnel(e, members) || workload.AlwaysTunnels(members) {
+		return nil
+	}
+	return fmt.Errorf("the members of %s have an earlier agent, to which --%s would send the password in plain text: "+
+		"let the operator update them first; kubectl zk why %[1]s shows what the update waits for", e.Name, superuserFlag)
 }
 
 // missingCredentialsError names the flags that provide credentials which the ensemble accepts.

@@ -50,7 +50,9 @@ func (c *treeCheck) keepAccepted(snap *state.Snapshot, compared treeScope) {
 	accepted := snap.AcceptedMember()
 	equal := equalTo(snap, accepted)
 	if c.accepted.Phase == v1alpha1.AcceptedDataApplied {
-		differs := func(m *state.Member) bool { return c.diverged[m.LivePod.Name] || !slices.Contains(equal, m.LivePod.Name) }
+		differs := func(m *state.Member) bool {
+			return c.diverged[m.LivePod.Name] || !slices.Contains(equal, m.LivePod.Name)
+		}
 		seenWithoutResult := c.last != nil && c.last.err != nil && c.last.sawDifference.Load()
 		if seenWithoutResult || slices.ContainsFunc(comparedMembers(snap), differs) {
 			// The user has not decided this difference.

@@ -37,7 +37,7 @@ func dialAny(ctx context.Context, addr, password string) (net.Conn, error) {
 		return nil, err
 	}
 	ips, err := net.DefaultResolver.LookupHost(ctx, host)
-	for _, i := range rand.Perm(len(ips)) {
+	for _, i := range rand.Perm(len(ips)) { //nolint:gosec // The order is no secret.
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		conn, failure := Dial(attempt, net.JoinHostPort(ips[i], port), password, Shell)
 		if cancel(); failure == nil {
