@@ -31,18 +31,7 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 		quorum.Wanted = workload.QuorumTLSOf(&snap.VoterSet.Spec.Template.Spec)
 	}
 	quorum.Enabled, quorum.Direct = quorum.Wanted != zkconfig.QuorumPlain, skipsTLSStages(snap)
-	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {
-		if set != nil {
-			mode := workload.QuorumTLSOf(&set.Spec.Template.Spec)
-			quorum.Templates[mode], quorum.Settled = true, quorum.Settled && state.RolledOut(set)
-			quorum.Enabled = quorum.Enabled || mode != zkconfig.QuorumPlain
-		}
-	}
-	for i := range snap.Members {
-		if m := &snap.Members[i]; m.LivePod != nil {
-			quorum.Add(m.LivePod, m.Health.Serves())
-		}
-	}
+	collectQuorumModes(snap)
 	findCutOffMembers(snap)
 	if err := ob.countOrphanedPods(ctx, snap); err != nil {
 		return err
@@ -56,6 +45,23 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 	err := ob.observeKeys(ctx, snap)
 	snap.Facts.EncryptionChanges = !quorum.Reached() || !quorum.Ring.Meets(quorum.DesiredKey, snap.Clock.Now()) || quorum.LaggingMembers != ""
 	return err
+}
+
+// collectQuorumModes records the quorum TLS mode of each Pod template and Pod.
+func collectQuorumModes(snap *state.Snapshot) {
+	quorum := &snap.QuorumTLS
+	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {
+		if set != nil {
+			mode := workload.QuorumTLSOf(&set.Spec.Template.Spec)
+			quorum.Templates[mode], quorum.Settled = true, quorum.Settled && state.RolledOut(set)
+			quorum.Enabled = quorum.Enabled || mode != zkconfig.QuorumPlain
+		}
+	}
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m.LivePod != nil {
+			quorum.Add(m.LivePod, m.Health.Serves())
+		}
+	}
 }
 
 // wantedQuorumTLS returns the mode in the spec, or plaintext during a live migration: the source has no key, and takes
