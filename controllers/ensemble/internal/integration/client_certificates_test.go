@@ -93,7 +93,7 @@ func TestMembersServeDespiteInvalidCertificate(t *testing.T) {
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Client = nil })
 	h.AwaitSettled(e)
-	if h.Read("zk", &service); len(service.Spec.Ports) != 1 || e.Status.TLS != (v1alpha1.TLSStatus{}) {
+	if h.Read("zk", &service); len(service.Spec.Ports) != 1 || e.Status.TLS != (v1alpha1.TLSStatus{Quorum: "Only"}) {
 		t.Errorf("without TLS clients have the ports %+v, and the status says %+v", service.Spec.Ports, e.Status.TLS)
 	}
 }
