@@ -18,6 +18,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
@@ -54,6 +55,8 @@ func (r *Reconciler) reconcileProtection(ctx context.Context, request reconcile.
 		return ctrl.Result{RequeueAfter: whileBlocked}, nil
 	case e.Spec.QuotaProtection == v1alpha1.QuotaProtectionDisabled:
 		return ctrl.Result{}, nil
+	case !workload.ProtectsQuotas(e.ZooKeeperEnsemble, voters): // until its update after an operator upgrade
+		return ctrl.Result{RequeueAfter: whileBlocked}, nil
 	}
 	failure := r.protect(ctx, e, voters)
 	if failure == "" {

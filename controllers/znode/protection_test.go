@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
@@ -21,6 +22,16 @@ func (h *harness) reconcileProtection() time.Duration {
 	result, err := h.r.reconcileProtection(h.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(h.zk)})
 	h.must(err)
 	return result.RequeueAfter
+}
+
+func TestTheDefaultProtectionWaitsForTheUpdateOfAnEarlierEnsemble(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.voters.Annotations = map[string]string{workload.DefaultsAnnotation: "safe-sync"}
+	h.update(h.voters)
+	if delay := h.reconcileProtection(); delay == 0 || len(h.logins) > 0 {
+		t.Errorf("got %d sessions and a requeue after %v, want none and a requeue", len(h.logins), delay)
+	}
 }
 
 func TestProtectionAppliesUnlessDisabled(t *testing.T) {
@@ -39,7 +50,8 @@ func TestProtectionAppliesUnlessDisabled(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t)
-			h.zk.Spec.QuotaProtection = tt.field
+			h.voters.Annotations, h.zk.Spec.QuotaProtection = workload.VolumeNeeds{}.Annotations(), tt.field
+			h.update(h.voters)
 			h.update(h.zk)
 			if tt.falseCondition != "" {
 				h.setCondition(tt.falseCondition, false)

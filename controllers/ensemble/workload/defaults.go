@@ -15,16 +15,17 @@ const DefaultsAnnotation = "zkensemble.dev/defaults"
 
 // Names in [DefaultsAnnotation].
 const (
-	nameMinZones    = "min-zones"
-	namePlatformIDs = "platform-ids"
-	nameMeshOptOut  = "mesh-opt-out"
+	nameMinZones        = "min-zones"
+	namePlatformIDs     = "platform-ids"
+	nameMeshOptOut      = "mesh-opt-out"
+	nameQuotaProtection = "quota-protection"
 	// nameSafeSync marks the agent of 0.3.0 or later.
 	nameSafeSync = "safe-sync"
 	// nameCurrent marks the Pod templates of this release.
 	nameCurrent = "quorum-tls"
 
 	commonDefaults = "large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,evictable-volumes,replay-protection," +
-		"log-redaction,quota-protection,progress-checks,fast-elections,g1," + nameMeshOptOut + "," + nameSafeSync + "," + nameCurrent
+		"log-redaction," + nameQuotaProtection + ",progress-checks,fast-elections,g1," + nameMeshOptOut + "," + nameSafeSync + "," + nameCurrent
 )
 
 // VolumeNeeds are the defaults that depend on how the volumes of an ensemble were created. With other values, a member

@@ -21,17 +21,16 @@ const UpgradeAnnotation = "zkensemble.dev/upgrade"
 // UpgradeState is the state of an ensemble in that rollout. It is empty outside it.
 type UpgradeState string
 
-const (
-	// UpgradeStarted is the state of an ensemble that is being updated.
-	UpgradeStarted UpgradeState = "started"
-	upgradeWaiting              = "waiting-"
-)
+// UpgradeStarted is the state of an ensemble that is being updated.
+const UpgradeStarted UpgradeState = "started"
+
+const upgradeWaiting = "waiting-"
 
 // UpgradeWaiting returns the state of an ensemble that keeps its Pod template until its turn. The state has a hash of
-// the spec without the numbers of members, so that any other change is noticed, also after a restart of the operator.
+// the spec without the numbers of members and spec.update, so that any other change is noticed, also after a restart of the operator.
 func UpgradeWaiting(e *v1alpha1.ZooKeeperEnsemble) (UpgradeState, error) {
 	spec := e.Spec
-	spec.Replicas, spec.Observers.Replicas = 0, 0
+	spec.Replicas, spec.Observers.Replicas, spec.Update = 0, 0, v1alpha1.Update{}
 	text, err := json.Marshal(&spec)
 	if err != nil {
 		return "", fmt.Errorf("encode the spec: %w", err)
@@ -59,6 +58,11 @@ func UpgradeStateOf(live *appsv1.StatefulSet) UpgradeState {
 // IsCurrent reports whether the newest template of a StatefulSet has the given agent and the defaults of this release.
 func IsCurrent(live *appsv1.StatefulSet, agentImage string) bool {
 	return live.Annotations[agentImageAnnotation] == agentImage && hasDefault(live, nameCurrent)
+}
+
+// ProtectsQuotas reports whether the quota znodes of an ensemble are to be read-only. The default arrives with the rolling update.
+func ProtectsQuotas(e *v1alpha1.ZooKeeperEnsemble, voters *appsv1.StatefulSet) bool {
+	return e.Spec.QuotaProtection == v1alpha1.QuotaProtectionEnabled || (e.Spec.QuotaProtection == "" && hasDefault(voters, nameQuotaProtection))
 }
 
 // CheckUpgrade returns an error if a running member cannot get the current agent and defaults by a rolling update.

@@ -146,14 +146,14 @@ func TestUpgrade_AFailureStopsTheRollout(t *testing.T) {
 	running.upgrade(simulator.BadAgent)
 	running.turns()
 	waiting.AwaitSettled(waiting.e)
-	if waiting.expectSamePods(before); !warnsOf(waiting.e, "after that of other ensembles", "kubectl zk restart zk") || failing.membersWith(simulator.BadAgent) != 1 {
+	if waiting.expectSamePods(before); !warnsOf(waiting.e, "after the updates of other ensembles", "kubectl zk restart") || failing.membersWith(simulator.BadAgent) != 1 {
 		t.Errorf("the waiting ensemble has the warnings %q\n%s", waiting.e.Status.Warnings, failing.Dump())
 	}
 	waiting.expectNoWrites()
 
 	failing.Kubelet.Ages(longTime)
 	failing.awaitStalled(failing.e, v1alpha1.ReasonProgressDeadlineExceeded)
-	waiting.awaitWarning(waiting.e, failing.Namespace+"/zk", "has failed")
+	waiting.awaitWarning(waiting.e, failing.Namespace+"/zk", "has stopped")
 
 	all.upgrade(newAgent)
 	all.until("a corrected operator completes the rollout", func() bool { return all.count(managedEnsemble.isUpgraded) == len(all) })
@@ -190,7 +190,7 @@ func waitingEnsemble(t *testing.T) managedEnsemble {
 	all := newInstallation(t, 1, 3)
 	all.upgrade(newAgent)
 	all[0].Eventually("the first update starts", func() bool { return all[0].upgradeState() == workload.UpgradeStarted })
-	all[1].awaitWarning(all[1].e, "after that of other ensembles")
+	all[1].awaitWarning(all[1].e, "after the updates of other ensembles")
 	return all[1]
 }
 
@@ -206,6 +206,28 @@ func TestUpgrade_AWaitingEnsembleIsScaledAndRepairedWithItsAgent(t *testing.T) {
 	}
 }
 
+func TestUpgrade_NeitherARefusedWriteNorAResumeSkipsTheQueue(t *testing.T) {
+	t.Parallel()
+	all := newInstallation(t, 1, 1, 1)
+	first, refused, paused := all[0], all[1], all[2]
+	paused.change(paused.e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = true })
+	paused.AwaitSettled(paused.e)
+	all.upgrade(newAgent)
+	first.Eventually("the first update starts", func() bool { return first.upgradeState() == workload.UpgradeStarted })
+
+	refused.forbid("apply", "StatefulSet", "zk")
+	refused.awaitNotReady(refused.e, v1alpha1.ReasonWriteRefused)
+	refused.permit()
+	paused.awaitNotReady(paused.e, v1alpha1.ReasonUpdatePaused)
+	paused.Operators[0].Restart()
+	paused.change(paused.e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = false })
+	for _, m := range all[1:] {
+		if m.AwaitSettled(m.e); m.membersWith(newAgent) > 0 || !warnsOf(m.e, "after the updates of other ensembles") {
+			t.Errorf("the ensemble has left the queue\n%s", m.Dump())
+		}
+	}
+}
+
 func TestUpgrade_AUsersChangeDoesNotWait(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(managedEnsemble){
@@ -214,6 +236,7 @@ func TestUpgrade_AUsersChangeDoesNotWait(t *testing.T) {
 			m.changeTemplate(m.e)
 			m.Operators[0].Restart()
 		},
+		"kubectl rollout restart": func(m managedEnsemble) { restartedByHand(m.harness, m.e) },
 		"a new superuser": func(m managedEnsemble) {
 			m.deleteObject(workload.SuperuserName("zk"), &corev1.Secret{})
 			m.Operators[0].Restart()
@@ -244,7 +267,7 @@ func TestUpgrade_EnablesQuorumTLSInItsTurn(t *testing.T) {
 
 	all.upgrade(newAgent)
 	first.Eventually("the first update starts", func() bool { return first.upgradeState() == workload.UpgradeStarted })
-	m.awaitWarning(m.e, "after that of other ensembles")
+	m.awaitWarning(m.e, "after the updates of other ensembles")
 	if m.AwaitSettled(m.e); !m.allAtTLSStage(zkconfig.QuorumPlain) {
 		t.Fatalf("the members have changed before their turn\n%s", m.Dump())
 	}

@@ -3,7 +3,6 @@ package integration
 import (
 	"testing"
 
-
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
 )

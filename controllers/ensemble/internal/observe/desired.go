@@ -212,12 +212,12 @@ func buildObjects(snap *state.Snapshot) (o workload.Objects, invalid, err error)
 	case invalid != nil:
 		return workload.Objects{}, invalid, nil
 	case snap.Facts.Life.Ends: // all members are being stopped, so there is no reason to withhold the template
-	case snap.Ensemble.Spec.Update.Paused:
-		snap.Facts.Update.Withheld, err = withhold(snap, &o)
-	case in.Upgrade.Waits(): // the planner treats the live templates as the specified ones
-		if _, err = withhold(snap, &o); err == nil {
-			o.StatefulSet.WithAnnotations(in.Upgrade.Annotations())
-		}
+	case snap.Ensemble.Spec.Update.Paused || in.Upgrade.Waits():
+		var withheld bool
+		withheld, err = withhold(snap, &o)
+		// While an ensemble only waits for its turn, the planner treats the live templates as the specified ones.
+		snap.Facts.Update.Withheld = withheld && snap.Ensemble.Spec.Update.Paused
+		o.StatefulSet.WithAnnotations(in.Upgrade.Annotations())
 	case in.Complete && snap.Facts.Record != nil && snap.VoterSet != nil && !state.RolledOut(snap.VoterSet):
 		_, err = withhold(snap, &o) // pin the revision that all members run before applying a newer one
 	}

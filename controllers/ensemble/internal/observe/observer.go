@@ -8,6 +8,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
@@ -65,6 +66,7 @@ type Caches struct {
 	Comparisons      comparisons
 	Trees            treeChecks
 	upgrades         upgradeQueue
+	firstSpecs       state.Cache[workload.UpgradeState] // see [Caches.NoteFirstSpec]
 
 	// The entries of these caches expire.
 	zones          zoneCache
@@ -95,6 +97,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.policyTests.Delete(ensemble)
 	c.Trees.forget(ensemble)
 	c.upgrades.forget(ensemble)
+	c.firstSpecs.Delete(ensemble)
 	c.Comparisons.Delete(ensemble)
 }
 

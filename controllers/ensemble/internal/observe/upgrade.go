@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -20,12 +21,10 @@ func (ob *Observer) observeUpgrade(ctx context.Context, snap *state.Snapshot) er
 		ob.upgrades.forget(e.UID)
 		return nil
 	}
-	recorded, current := workload.UpgradeStateOf(set), workload.IsCurrent(set, snap.AgentImage)
-	if current || recorded == workload.UpgradeStarted {
+	recorded := workload.UpgradeStateOf(set)
+	if recorded == workload.UpgradeStarted || workload.IsCurrent(set, snap.AgentImage) {
 		ob.upgrades.forget(e.UID)
-		finished := current && !workload.IsChanging(set) && snap.AllUpdatedAndServing() &&
-			workload.QuorumTLSOf(&set.Spec.Template.Spec) == wantedQuorumTLS(snap)
-		if recorded == workload.UpgradeStarted && !finished {
+		if recorded == workload.UpgradeStarted && !upgradeIsComplete(snap) {
 			snap.Upgrade = recorded
 		}
 		return nil
@@ -35,24 +34,44 @@ func (ob *Observer) observeUpgrade(ctx context.Context, snap *state.Snapshot) er
 		return nil
 	}
 	waiting, err := workload.UpgradeWaiting(e)
-	switch {
-	case err != nil || e.Spec.Update.Paused || snap.Facts.Paused:
+	if err != nil || snap.Facts.Paused {
 		return err
-	case specChanged(e, recorded, waiting) || needsNewTemplate(snap):
+	}
+	if first, _ := ob.firstSpecs.Get(e.UID); waiting != cmp.Or(recorded, first) || needsNewTemplate(snap) {
 		ob.upgrades.releaseOutOfTurn(e.UID)
 		return nil
 	}
 	snap.Upgrade = waiting
-	obstacle := "when the ensemble is Ready"
-	if recorded == waiting && snap.AllUpdatedAndServing() && readyReason(e) == v1alpha1.ReasonAsSpecified {
-		if obstacle, err = ob.upgrades.request(ctx, ob, e); obstacle == "" {
-			snap.Upgrade = workload.UpgradeStarted
+	return ob.awaitTurn(ctx, snap)
+}
+
+// awaitTurn starts the update of a waiting ensemble, or adds a warning that says what it waits for. Only a healthy
+// ensemble starts, so that a failure during its update is due to the update.
+func (ob *Observer) awaitTurn(ctx context.Context, snap *state.Snapshot) (err error) {
+	e, reason := snap.Ensemble, readyReason(snap.Ensemble)
+	if e.Spec.Update.Paused {
+		return nil
+	}
+	wait := "It starts when the ensemble is Ready" + restartAdvice
+	healthy := snap.AllUpdatedAndServing() && (reason == v1alpha1.ReasonAsSpecified || reason == v1alpha1.ReasonFollowing)
+	if healthy && workload.UpgradeStateOf(snap.VoterSet).Waits() {
+		if wait, err = ob.upgrades.request(ctx, ob, e); err != nil {
 			return err
 		}
 	}
-	snap.Warnings = append(snap.Warnings, "The members run the agent and defaults of another operator version. Their rolling update starts "+
-		obstacle+". To start it now, run: kubectl zk restart "+e.Name)
+	if wait == "" {
+		snap.Upgrade = workload.UpgradeStarted
+		return nil
+	}
+	snap.Warnings = append(snap.Warnings, "A rolling update to the agent and defaults of this operator is pending. "+wait)
 	return nil
+}
+
+// upgradeIsComplete reports whether the last rolling update of an upgrade has ended.
+func upgradeIsComplete(snap *state.Snapshot) bool {
+	set := snap.VoterSet
+	return workload.IsCurrent(set, snap.AgentImage) && !workload.IsChanging(set) && snap.AllUpdatedAndServing() &&
+		workload.QuorumTLSOf(&set.Spec.Template.Spec) == wantedQuorumTLS(snap)
 }
 
 func readyReason(e *v1alpha1.ZooKeeperEnsemble) string {
@@ -65,12 +84,18 @@ var unappliedReasons = []string{
 	v1alpha1.ReasonUpdatePaused, v1alpha1.ReasonPaused,
 }
 
-// specChanged reports whether the spec may have changed, other than by scaling, since the Pod template was written.
-func specChanged(e *v1alpha1.ZooKeeperEnsemble, recorded, waiting workload.UpgradeState) bool {
-	if recorded.Waits() {
-		return recorded != waiting
+// NoteFirstSpec remembers the spec that the previous operator applied, or that it left a change unapplied. Only its
+// status shows that, so this must precede the first status update.
+func (c *Caches) NoteFirstSpec(e *v1alpha1.ZooKeeperEnsemble) (err error) {
+	if _, known := c.firstSpecs.Get(e.UID); known {
+		return nil
 	}
-	return e.Generation != e.Status.ObservedGeneration || slices.Contains(unappliedReasons, readyReason(e))
+	var applied workload.UpgradeState
+	if e.Generation == e.Status.ObservedGeneration && !slices.Contains(unappliedReasons, readyReason(e)) {
+		applied, err = workload.UpgradeWaiting(e)
+	}
+	c.firstSpecs.Set(e.UID, applied)
+	return err
 }
 
 // needsNewTemplate reports whether a change is unfinished, or an input other than the spec requires a new Pod template.
@@ -80,7 +105,9 @@ func needsNewTemplate(snap *state.Snapshot) bool {
 	newSuperuser := snap.Superuser != nil && annotations[workload.SuperuserHashAnnotation] != workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
 	newCredentials := snap.Credentials.Hash != "" && annotations[workload.CredentialsHashAnnotation] != snap.Credentials.Hash
 	newQuorumTLS := e.Spec.TLS.Quorum != nil && e.Spec.TLS.Quorum.Mode != "" && workload.QuorumTLSOf(pod) != wantedQuorumTLS(snap)
-	return !snap.HasServed() || workload.IsChanging(set) || workload.LifeOf(pod) != snap.DataGeneration ||
+	forming := !snap.HasServed() && snap.Migration.Source == nil
+	edited := !state.StatusIsStale(set) && !state.RolledOut(set) // for example by kubectl rollout restart
+	return forming || edited || workload.IsChanging(set) || workload.LifeOf(pod) != snap.DataGeneration ||
 		workload.AccessOf(pod) != workload.WantedAccess(e) || newSuperuser || newCredentials || newQuorumTLS
 }
 

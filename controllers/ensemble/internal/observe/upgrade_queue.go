@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
@@ -23,7 +23,10 @@ const (
 	// refusalLifetime is how long a refusal also answers other requests, so that their cost does not grow with the
 	// square of the number of ensembles.
 	refusalLifetime = time.Second
-	afterOthers     = "after that of other ensembles"
+	// slowUpgrade is how long an update that does not go as planned may take before the waiting ensembles name it.
+	slowUpgrade = 5 * time.Minute
+
+	restartAdvice = ", or when you run kubectl zk restart"
 )
 
 // upgradeQueue decides which ensembles are updated next after an operator upgrade. The StatefulSets record which ones
@@ -65,7 +68,7 @@ func (q *upgradeQueue) forget(ensemble types.UID) {
 	delete(q.unwritten, ensemble)
 }
 
-// request releases an ensemble if it is its turn. Otherwise it returns when its update starts.
+// request releases an ensemble if it is its turn. Otherwise it returns a sentence that says what the ensemble waits for.
 func (q *upgradeQueue) request(ctx context.Context, ob *Observer, e *v1alpha1.ZooKeeperEnsemble) (refusal string, err error) {
 	q.mutex.Lock()
 	defer q.mutex.Unlock()
@@ -76,7 +79,7 @@ func (q *upgradeQueue) request(ctx context.Context, ob *Observer, e *v1alpha1.Zo
 	if err != nil {
 		return "", err
 	}
-	if q.refusal, q.refusedAt = refuseUpgrade(started, proven), ob.Clock.Now(); q.refusal == "" {
+	if q.refusal, q.refusedAt = refuseUpgrade(started, proven, ob.Clock), ob.Clock.Now(); q.refusal == "" {
 		q.release(e.UID, workload.UpgradeStarted)
 	}
 	return q.refusal, nil
@@ -108,7 +111,7 @@ func (q *upgradeQueue) list(ctx context.Context, ob *Observer) (started []*v1alp
 		case e.UID != owner.UID:
 		case !isStarted:
 			proven = e.Status.ReadyReplicas > 0
-		case !defersUpgrade(e):
+		case !defersUpgrade(e, set):
 			started = append(started, e)
 		}
 	}
@@ -116,26 +119,32 @@ func (q *upgradeQueue) list(ctx context.Context, ob *Observer) (started []*v1alp
 }
 
 // defersUpgrade reports whether a user holds back the update of an ensemble. That holds back no other ensemble.
-func defersUpgrade(e *v1alpha1.ZooKeeperEnsemble) bool {
+func defersUpgrade(e *v1alpha1.ZooKeeperEnsemble, voters *appsv1.StatefulSet) bool {
 	if e.Spec.Update.Paused || e.Spec.Mode == v1alpha1.ModePause || e.Spec.Mode == v1alpha1.ModeStop || e.DeletionTimestamp != nil {
 		return true
 	}
-	late := e.Status.Progress == ""
 	reason := readyReason(e)
-	return reason == v1alpha1.ReasonApprovalNeeded || reason == v1alpha1.ReasonSecondBudget || (late && reason == v1alpha1.ReasonBudgetExhausted)
+	// While every Pod is ready, only a user's PodDisruptionBudget stays exhausted.
+	usersBudget := reason == v1alpha1.ReasonBudgetExhausted && e.Status.Progress == "" && voters.Status.ReadyReplicas >= *voters.Spec.Replicas
+	return usersBudget || reason == v1alpha1.ReasonApprovalNeeded || reason == v1alpha1.ReasonSecondBudget
 }
 
-// refuseUpgrade returns when a further update starts, or "" if it can start now. Each update in progress must go as
+// refuseUpgrade returns what a further update waits for, or "" if it can start. Each update in progress must go as
 // planned, so a failing member stops the rollout long before its ensemble is Stalled.
-func refuseUpgrade(started []*v1alpha1.ZooKeeperEnsemble, proven bool) string {
+func refuseUpgrade(started []*v1alpha1.ZooKeeperEnsemble, proven bool, clock state.Clock) string {
+	waits := len(started) >= concurrentUpgrades || (len(started) > 0 && !proven)
 	for _, e := range started {
-		if kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionStalled).Status == metav1.ConditionTrue {
-			return fmt.Sprintf("when that of %s/%s, which has failed, continues or is paused", e.Namespace, e.Name)
+		if e.Status.Progress != "" {
+			continue
+		}
+		waits = true
+		ready, stalled := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionReady), kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionStalled)
+		if stalled.Status == metav1.ConditionTrue || (ready.Status != metav1.ConditionTrue && clock.Since(ready.LastTransitionTime.Time) > slowUpgrade) {
+			return fmt.Sprintf("The rollout has stopped at ensemble %s/%s; repair or pause that one", e.Namespace, e.Name)
 		}
 	}
-	unplanned := slices.ContainsFunc(started, func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Status.Progress == "" })
-	if unplanned || len(started) >= concurrentUpgrades || (len(started) > 0 && !proven) {
-		return afterOthers
+	if waits {
+		return "It starts after the updates of other ensembles" + restartAdvice
 	}
 	return ""
 }

@@ -110,6 +110,9 @@ func (r *Reconciler) ObserveAndDecide(
 		wait, err = r.reportDeleted(ctx, e) // its objects are garbage collected
 		return nil, d, wait, err
 	}
+	if err = r.Observations.NoteFirstSpec(e); err != nil {
+		return nil, d, 0, err
+	}
 	wait, ownershipErr, err := r.ensureOwnership(ctx, e)
 	if wait > 0 {
 		return nil, d, wait, nil

@@ -10,12 +10,13 @@ import (
 // VolumeNeeds returns what the volumes of the ensemble need. The StatefulSet records that. If it was deleted,
 // the Pods, the formation record or retained PVCs do. An ensemble without any of these is new.
 func (snap *Snapshot) VolumeNeeds() workload.VolumeNeeds {
-	var pods, pvcs []metav1.Object
+	var pods []metav1.Object
 	for i := range snap.Members {
 		if pod := snap.Members[i].LivePod; pod != nil {
 			pods = append(pods, pod)
 		}
 	}
+	pvcs := make([]metav1.Object, 0, len(snap.PVCs))
 	for _, c := range snap.PVCs {
 		pvcs = append(pvcs, c)
 	}
@@ -26,7 +27,7 @@ func (snap *Snapshot) VolumeNeeds() workload.VolumeNeeds {
 		return workload.VolumeNeedsOf(snap.Ensemble, pods...)
 	case snap.FormationRecord != nil:
 		return workload.VolumeNeedsOf(snap.Ensemble, snap.FormationRecord)
-	case pvcs != nil:
+	case len(pvcs) > 0:
 		return workload.VolumeNeedsOf(snap.Ensemble, pvcs...)
 	default:
 		return workload.VolumeNeeds{PlatformIDs: snap.OnOpenShift}
