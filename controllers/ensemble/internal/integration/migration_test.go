@@ -219,6 +219,8 @@ func TestMigration_Completes(t *testing.T) {
 	}
 	h.deleteSourcePods()
 	h.until(e, v1alpha1.ReasonMigrationCompleted)
+	h.awaitNotReady(e, v1alpha1.ReasonCheckingClients) // the manifest lists no clients, so the ports were open
+	h.expectOpenAfter(80*time.Second, false)
 	if h.AwaitSettled(e); !h.allAtTLSStage(zkconfig.QuorumOnly) {
 		t.Errorf("after the migration, the members speak %q", e.Status.TLS.Quorum)
 	}
