@@ -54,11 +54,11 @@ func Connected(procMount string) (addresses []netip.Addr, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	v4, err := proc.NetTCP()
+	v4, err := proc.NetTCP() //nolint:staticcheck // Its replacement needs netlink, and the tables are read only until the ports are closed.
 	if err != nil {
 		return nil, err
 	}
-	v6, err := proc.NetTCP6()
+	v6, err := proc.NetTCP6() //nolint:staticcheck // As above.
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the table is missing without IPv6
 		return nil, err
 	}

@@ -66,13 +66,18 @@ func (ob *Observer) observeClientPorts(ctx context.Context, snap *state.Snapshot
 	}
 	migrates, err := ob.sourceRemains(ctx, snap)
 	n.StaysOpen = migrates || !isNew
-	updated := snap.RunsCurrentAgent() && snap.AllUpdatedAndServing() && snap.Bootstrapped()
-	if n.Closing = n.StaysOpen && !migrates && updated && !snap.Facts.Update.Paused && !snap.Facts.Stop && !snap.Facts.Paused; n.Closing {
+	if n.Closing = n.StaysOpen && !migrates && updateIsComplete(snap); n.Closing {
 		ob.watchClients(ctx, snap)
 	} else if watch, known := ob.clientWatches.Get(e.UID); known {
 		ob.clientWatches.Set(e.UID, clientWatch{clients: watch.clients})
 	}
 	return err
+}
+
+// updateIsComplete reports whether all members serve clients with this operator's agent, and no user defers changes.
+func updateIsComplete(snap *state.Snapshot) bool {
+	f := &snap.Facts
+	return snap.RunsCurrentAgent() && snap.AllUpdatedAndServing() && snap.Bootstrapped() && !f.Update.Paused && !f.Stop && !f.Paused
 }
 
 // sourceRemains reports whether clients may still come from the source of a migration.

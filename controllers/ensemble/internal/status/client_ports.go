@@ -67,7 +67,8 @@ func describeOutsiders(o state.Outsiders) string {
 		}
 		return strings.Join(names, " and ")
 	}
-	var parts, addresses []string
+	var parts []string
+	addresses := make([]string, 0, len(o.Addresses))
 	for _, address := range o.Addresses {
 		addresses = append(addresses, address.String())
 	}
@@ -88,7 +89,7 @@ func admitting(e *v1alpha1.ZooKeeperEnsemble, o state.Outsiders, v4Bits, v6Bits 
 			{Key: corev1.LabelMetadataName, Operator: metav1.LabelSelectorOpIn, Values: o.Namespaces},
 		}}})
 	}
-	var networks []netip.Prefix
+	networks := make([]netip.Prefix, 0, len(o.Addresses))
 	for _, address := range o.Addresses {
 		bits := v6Bits
 		if address.Is4() {
