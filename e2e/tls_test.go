@@ -67,7 +67,9 @@ var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
 				return zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, zk.Name+"-tls-staged", metav1.DeleteOptions{})
 			},
 			func() error {
-				return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = &v1alpha1.QuorumTLS{SecretName: certificateSecret} })
+				return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+					s.TLS.Quorum = &v1alpha1.QuorumTLS{SecretName: certificateSecret}
+				})
 			},
 		} {
 			must(replace())

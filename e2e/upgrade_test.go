@@ -69,7 +69,9 @@ var _ = Describe("An operator upgrade from the last release", Ordered, Serial, L
 		By("rolling back with quorum TLS pinned")
 		newAgent := agentImage(got(zk.Pod(ctx, 0)))
 		for _, e := range []*Ensemble{observed, paused, stopped, zk} {
-			must(e.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired} }))
+			must(e.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+				s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired}
+			}))
 		}
 		Hold(ctx, history.SettleTime, "pinning the default restarts no member", zk.allUntouched(zk.pods(ctx)))
 		from = time.Now()

@@ -58,7 +58,7 @@ func Connected(procMount string) (addresses []netip.Addr, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	v6, err := proc.NetTCP6() //nolint:staticcheck // As above.
+	v6, err := proc.NetTCP6()                          //nolint:staticcheck // As above.
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the table is missing without IPv6
 		return nil, err
 	}

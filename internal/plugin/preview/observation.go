@@ -118,11 +118,7 @@ func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 		return byGroup, err
 	}
 	if voters := s.sets[plan.Voters]; voters != nil && workload.UpgradeStateOf(voters).Waits() {
-		waiting, err := workload.UpgradeWaiting(s.next)
-		for g, set := range s.sets {
-			byGroup[g].changes = set != nil && waiting != workload.UpgradeStateOf(voters)
-		}
-		return byGroup, err
+		return s.templatesOfWaitingEnsemble()
 	}
 	reason := kube.ConditionOf(s.current, v1alpha1.ConditionReady).Reason
 	if voters := s.sets[plan.Voters]; voters != nil && (reason == v1alpha1.ReasonAsSpecified || reason == v1alpha1.ReasonFollowing) {
@@ -146,6 +142,15 @@ func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 		}
 	}
 	return byGroup, nil
+}
+
+// templatesOfWaitingEnsemble describes an ensemble that waits for its update after an operator upgrade. Most changes start that update.
+func (s *clusterView) templatesOfWaitingEnsemble() (byGroup [2]templateChange, err error) {
+	waiting, err := workload.UpgradeWaiting(s.next)
+	for g, set := range s.sets {
+		byGroup[g].changes = set != nil && waiting != workload.UpgradeStateOf(s.sets[plan.Voters])
+	}
+	return byGroup, err
 }
 
 // build returns the desired StatefulSets of a spec, given the live ones.

@@ -48,7 +48,9 @@ func TestBootstrapFromBackup(t *testing.T) {
 	policy := &networkingv1.NetworkPolicy{}
 	letsIn := func() bool {
 		return h.Read("zk", policy) && slices.ContainsFunc(policy.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
-			namespace := slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool { return peer.PodSelector != nil && peer.PodSelector.Size() == 0 })
+			namespace := slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool {
+				return peer.PodSelector != nil && peer.PodSelector.Size() == 0
+			})
 			return (namespace || len(rule.From) == 0) && slices.ContainsFunc(rule.Ports, func(port networkingv1.NetworkPolicyPort) bool { return port.Port.String() == "client" })
 		})
 	}
