@@ -57,8 +57,11 @@ func UpgradeStateOf(live *appsv1.StatefulSet) UpgradeState {
 
 // IsCurrent reports whether the newest template of a StatefulSet has the given agent and the defaults of this release.
 func IsCurrent(live *appsv1.StatefulSet, agentImage string) bool {
-	return live.Annotations[agentImageAnnotation] == agentImage && hasDefault(live, nameCurrent)
+	return live.Annotations[agentImageAnnotation] == agentImage && HasCurrentDefaults(live)
 }
+
+// HasCurrentDefaults reports whether the newest template of a StatefulSet has the defaults of this release.
+func HasCurrentDefaults(live *appsv1.StatefulSet) bool { return hasDefault(live, nameCurrent) }
 
 // ProtectsQuotas reports whether the quota znodes of an ensemble are to be read-only. The default arrives with the rolling update.
 func ProtectsQuotas(e *v1alpha1.ZooKeeperEnsemble, voters *appsv1.StatefulSet) bool {

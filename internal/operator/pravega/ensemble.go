@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
 )
@@ -118,6 +120,15 @@ func (r *reconciler) updateEnsemble(ctx context.Context, c *cluster, live *v1alp
 	e := live.DeepCopy()
 	if err := t.applyTo(e, c); err != nil {
 		return nil, err
+	}
+	if workload.UsesDefaultClients(live) && !workload.UsesDefaultClients(e) {
+		// An ensemble stays open until its update after an operator upgrade, and an edit would start that update out of turn.
+		voters := &appsv1.StatefulSet{}
+		if exists, err := r.find(ctx, c, e.Name, voters); err != nil {
+			return nil, err
+		} else if exists && !workload.HasCurrentDefaults(voters) {
+			e.Spec.Network.Clients = nil
+		}
 	}
 	return e, kube.Refused(v1alpha1.Kind, e.Name, r.patch(ctx, live, e))
 }

@@ -78,6 +78,20 @@ func TestTheEnsembleAdmitsAllClientsUnlessItListsSome(t *testing.T) {
 	}
 }
 
+func TestAnEnsembleIsNotEditedBeforeItsUpdateAfterAnOperatorUpgrade(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{replicas: 3}")
+	f.expectServed()
+	voters := f.createSet(created)
+	f.edit(f.ensemble(created), "spec: {network: {clients: null}}")
+	f.expect(conditionFieldsApplied, "True AsSpecified")
+	equal(f, "the number of clients before the update", len(f.ensemble(created).Spec.Network.Clients), 0)
+	f.edit(voters, "metadata: {annotations: {zkensemble.dev/defaults: quorum-tls}}")
+	f.expect(conditionFieldsApplied, "True AsSpecified")
+	equal(f, "the clients after it", f.ensemble(created).Spec.Network.Clients, v1alpha1.AllClients())
+}
+
 func TestAnotherTranslationChangesNoEnsemble(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
