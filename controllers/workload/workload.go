@@ -238,26 +238,3 @@ func Warnings(e *v1alpha1.ZooKeeperEnsemble) []string {
 func Withhold(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApplyConfiguration, bool, error) {
 	return workload.Withhold(desired, live)
 }
-
-// AgentImage is the agent image of the live StatefulSet while its Pod template stays the
-// same, and otherwise own. live may be nil.
-func AgentImage(in Input, live *appsv1.StatefulSet, own string) (string, error) {
-	if live == nil {
-		return own, nil
-	}
-	in.Live, in.AgentImage = live, own
-	return annotation(in, "zkensemble.dev/agent-image")
-}
-
-// TemplateHash identifies the Pod template of the voters, without the agent image.
-func TemplateHash(in Input) (string, error) {
-	return annotation(in, "zkensemble.dev/template-hash")
-}
-
-func annotation(in Input, key string) (string, error) {
-	objects, err := workload.Build(in)
-	if err != nil {
-		return "", err
-	}
-	return objects.StatefulSet.Annotations[key], nil
-}
