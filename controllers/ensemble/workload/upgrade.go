@@ -27,10 +27,12 @@ const UpgradeStarted UpgradeState = "started"
 const upgradeWaiting = "waiting-"
 
 // UpgradeWaiting returns the state of an ensemble that keeps its Pod template until its turn. The state has a hash of
-// the spec without the numbers of members and spec.update, so that any other change is noticed, also after a restart of the operator.
+// the spec without the fields that apply with any Pod template, so that any other change is noticed, also after a restart of the operator.
 func UpgradeWaiting(e *v1alpha1.ZooKeeperEnsemble) (UpgradeState, error) {
 	spec := e.Spec
 	spec.Replicas, spec.Observers.Replicas, spec.Update = 0, 0, v1alpha1.Update{}
+	spec.Network = v1alpha1.Network{IPFamily: spec.Network.IPFamily}
+	spec.Services, spec.Disruption, spec.Repair, spec.Storage.Retention = v1alpha1.Services{}, v1alpha1.Disruption{}, v1alpha1.Repair{}, ""
 	text, err := json.Marshal(&spec)
 	if err != nil {
 		return "", fmt.Errorf("encode the spec: %w", err)

@@ -62,7 +62,7 @@ func (s *clusterView) templateNotes(o *plan.Observation) (notes []string) {
 		return nil
 	}
 	if workload.UpgradeStateOf(s.sets[plan.Voters]).Waits() {
-		notes = append(notes, "The ensemble waits for its update after an operator upgrade. Any change except scaling starts that update")
+		notes = append(notes, "The ensemble waits for its update after an operator upgrade. This change starts that update")
 	}
 	if s.requestCap(s.config) > 0 {
 		notes = append(notes, "jute.maxbuffer is raised in two rolling updates. Clients can send larger requests after the second")
