@@ -129,6 +129,7 @@ func TestRecover_RecreatesThePVCsOfTheLastMembership(t *testing.T) {
 	want := []string{"data-zk-0 a zk 7", "data-zk-1 b zk 7", "data-zk-2 c zk 7", "data-zk-3 d zk 7 true", "data-zk-4 e zk 7 true", "log-zk-4 f zk 7 true"}
 	r.expect("y\n", "", exitOK, "The members were zk-0, zk-1, zk-2, in data generation 7", want...)
 	r.expect("", "", exitOK, "apply its manifest", want...)
+	r.expect("", "", exitOK, "do not record tls, authentication and network", want...)
 }
 
 func TestRecover_UsesNoVolumeThatMayBeOutdated(t *testing.T) {

@@ -74,7 +74,8 @@ func (o recoverOptions) recreatePVCs(ctx context.Context, s cli.Streams, c *kube
 			return fmt.Errorf("%w\nThe data is unchanged. To try the same volumes again, repeat the command with --volumes=%s", err, volumeNames(volumes))
 		}
 	}
-	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, and apply its manifest with the same storage and firstServerID.\n", c.Namespace, name)
+	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, and apply its manifest with the same storage and firstServerID.\n"+
+		"The volumes do not record tls, authentication and network, so check that the manifest has them.\n", c.Namespace, name)
 	return nil
 }
 
