@@ -2,9 +2,11 @@ package v1alpha1
 
 import (
 	"slices"
+	"strings"
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -23,4 +25,13 @@ func (n *Network) AdmitsAllClients() bool {
 	return !slices.ContainsFunc(AllClients(), func(needed networkingv1.NetworkPolicyPeer) bool {
 		return !slices.ContainsFunc(n.Clients, func(peer networkingv1.NetworkPolicyPeer) bool { return equality.Semantic.DeepEqual(peer, needed) })
 	})
+}
+
+// MessagePortsStayOpen is part of the Secure condition while the client ports admit all sources, although the spec has the default clients.
+const MessagePortsStayOpen = "The client ports are not closed to other namespaces yet"
+
+// ReportsOpenPorts reports whether the status says that the default of spec.network.clients is not applied yet.
+func (e *ZooKeeperEnsemble) ReportsOpenPorts() bool {
+	secure := meta.FindStatusCondition(e.Status.Conditions, ConditionSecure)
+	return len(e.Spec.Network.Clients) == 0 && secure != nil && strings.Contains(secure.Message, MessagePortsStayOpen)
 }

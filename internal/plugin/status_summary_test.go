@@ -98,6 +98,14 @@ func TestStatus_ShowsBackupsAndComparisons(t *testing.T) {
 	d.expectWords("status zk", exitOK, "Last backup unknown (you are not allowed to list ZooKeeperBackups)")
 }
 
+func TestStatus_ANetworkOfAllAddressesRestrictsNoClient(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
+	e.Spec.Network.Clients = []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: "0.0.0.0/0"}}}
+	d.must(d.Update(t.Context(), e))
+	d.expectStructured("status zk", `"clientsRestricted":false`)
+}
+
 func TestStatus_ShowsSecuritySettings(t *testing.T) {
 	d := newFixture(t)
 	e := d.createEnsemble("zk")

@@ -59,9 +59,6 @@ func (in Input) opensClientPorts() bool {
 	return !in.Spreads && (in.StaysOpen || in.Ensemble.Spec.Network.AdmitsAllClients())
 }
 
-// StaysOpenMessage is part of the Secure condition while [Input.StaysOpen] is set. The plugin reads it.
-const StaysOpenMessage = "The client ports are not closed to other namespaces yet"
-
 // clientsAnnotation is on the NetworkPolicy and the StatefulSets unless [Input.StaysOpen] is set. Either object
 // keeps the client ports closed if the other one is deleted.
 const clientsAnnotation, clientsApplied = "zkensemble.dev/clients", "applied"

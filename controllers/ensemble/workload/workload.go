@@ -62,7 +62,7 @@ type Input struct {
 	// StaysOpen says that the client ports admit all sources for now, although the spec has no network.clients:
 	// clients that the default does not admit may be using them. It is the caller's decision, see [StillOpen].
 	StaysOpen bool
-	// Deferred says that the update to this operator has not begun, so load balancers keep their traffic policy.
+	// Deferred says that the update to the defaults of this release has not begun, so load balancers keep their traffic policy.
 	Deferred bool
 	// PreferClose says that the API server knows the traffic distribution PreferSameZone only by that older name.
 	PreferClose bool

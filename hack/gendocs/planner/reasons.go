@@ -52,7 +52,7 @@ var plannerSections = []section{
 				"* Otherwise restore the backups with the first command in the status, or by adding `spec.bootstrap.archive`.\n"+
 				"* To start empty, run the second command. It names the backups that you abandon, and deletes none."),
 		row("ProtectionsMissing", "The ensemble was recreated on PVCs whose data had [protections](disaster-recovery.md#protections-of-retained-pvcs) that the spec lacks. The spec is not applied, so no member is started.",
-			advice+"add the settings that the status names. To serve the data without them, run the command in the status."),
+			advice+"change the spec as the status says. To serve the data without them, run the command in the status."),
 		row("RecordRestored", "The formation record was deleted, or the ensemble was recreated on retained volumes. The record is recreated as closed, so an ensemble that never served stays in `Forming`."),
 		row("ObjectsAdopted", "The operator [adopts](../design/ownership.md#restored-objects) objects that have the ensemble's names and labels but no owner, for example after a namespace restore. An ensemble that never served stays in `Forming`."),
 		row("FormationCompleted", "The bootstrap or restore is complete, the formation record is closed, and clients can connect."),
@@ -224,7 +224,7 @@ var otherSection = section{"Other conditions and events", `<a id="reasons-of-sin
 		"The ensemble is `Stalled` if it cannot find out who is connected.",
 		advice+"to skip the check, set `spec.network.clients`."),
 	row("ClientsNotAdmitted", "The client ports stay open to all sources, because [closing them](network.md#closing-an-existing-ensemble) would cut off a connected client. Repairs, scaling and updates continue.",
-		advice+"run the `kubectl patch` command in the status, and add the same `spec.network.clients` to your manifest. Leave out the clients that must not have access."),
+		advice+"put the `spec.network.clients` of the `kubectl patch` command in the status in your manifest. Run the command only if no GitOps tool manages the ensemble. Leave out the clients that must not have access."),
 	row("ObserveFailed", "The operator cannot read the ensemble's objects. The servers keep running.",
 		advice+"check the API server. `helm upgrade` restores missing RBAC permissions."),
 	row("OtherOperator", "Another operator manages the ensemble. If it is inactive for a minute, the ensemble is `Stalled`.",

@@ -13,13 +13,26 @@ import (
 // AnnotationAllowUnprotected also lets an ensemble start on PVCs that record more protections than it has.
 const AnnotationAllowUnprotected = contract.AnnotationAllowUnprotected
 
-// RecordOnClaim records an ensemble's protections on one of its PVCs, which may outlive it.
-func RecordOnClaim(e *v1alpha1.ZooKeeperEnsemble, claim *metav1.ObjectMeta) {
-	metav1.SetMetaDataAnnotation(claim, v1alpha1.AnnotationProtections, strings.Join(protections(&e.Spec, true), ","))
+// RecordOnClaim records an ensemble's protections on one of its PVCs, which may outlive it. staysOpen means that
+// the client ports are not closed yet.
+func RecordOnClaim(e *v1alpha1.ZooKeeperEnsemble, claim *metav1.ObjectMeta, staysOpen bool) {
+	metav1.SetMetaDataAnnotation(claim, v1alpha1.AnnotationProtections, strings.Join(inEffect(&e.Spec, staysOpen), ","))
+}
+
+func recordedOn(claim *metav1.ObjectMeta) []string {
+	return strings.Split(claim.Annotations[v1alpha1.AnnotationProtections], ",")
+}
+
+// ClaimRestrictsClients reports whether a PVC records that its ensemble kept some clients out.
+func ClaimRestrictsClients(claim *metav1.ObjectMeta) bool {
+	return slices.Contains(recordedOn(claim), contract.ProtectionNetwork)
 }
 
 // DroppedFromClaim returns the protections that a PVC records and that are [Unprotected] in an ensemble.
 func DroppedFromClaim(e *v1alpha1.ZooKeeperEnsemble, claim *metav1.ObjectMeta) []string {
-	recorded := strings.Split(claim.Annotations[v1alpha1.AnnotationProtections], ",")
+	recorded := recordedOn(claim)
 	return slices.DeleteFunc(Unprotected(e), func(p string) bool { return !slices.Contains(recorded, p) })
 }
+
+// Advice says how a spec regains the result of [DroppedFromClaim].
+func Advice(dropped []string) string { return contract.ProtectionsAdvice(dropped) }

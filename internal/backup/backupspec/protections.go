@@ -20,6 +20,11 @@ func Unprotected(e *v1alpha1.ZooKeeperEnsemble) []string {
 	return protections(&e.Spec, false)
 }
 
+// inEffect returns the protections of a spec, without that of the client ports if they stay open.
+func inEffect(spec *v1alpha1.ZooKeeperEnsembleSpec, staysOpen bool) []string {
+	return slices.DeleteFunc(protections(spec, true), func(p string) bool { return staysOpen && p == contract.ProtectionNetwork })
+}
+
 // protections returns those that are in effect, by default or not, or the others. Their names are stored, and must not change.
 func protections(spec *v1alpha1.ZooKeeperEnsembleSpec, enabled bool) []string {
 	clients := cmp.Or(spec.TLS.Client, &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSDisabled})
@@ -31,16 +36,16 @@ func protections(spec *v1alpha1.ZooKeeperEnsembleSpec, enabled bool) []string {
 		"tls.client.clientCertificates=Required": tls && clients.ClientCertificates == v1alpha1.ClientCertificatesRequired,
 		"authentication.sasl":                    spec.Authentication.SASL != nil,
 		"authentication.requireAnyOf":            len(spec.Authentication.RequireAnyOf) > 0,
-		contract.ProtectionNetwork:               restrictsClients(spec),
+		contract.ProtectionNetwork:               RestrictsClients(spec),
 		contract.ProtectionQuotas:                spec.QuotaProtection != v1alpha1.QuotaProtectionDisabled,
 	}
 	maps.DeleteFunc(all, func(_ string, is bool) bool { return is != enabled })
 	return slices.Sorted(maps.Keys(all))
 }
 
-// restrictsClients reports whether a NetworkPolicy keeps some clients out. Without spec.network.clients, it admits
+// RestrictsClients reports whether a NetworkPolicy keeps some clients out. Without spec.network.clients, it admits
 // the ensemble's namespace and the source ranges of its load balancers.
-func restrictsClients(spec *v1alpha1.ZooKeeperEnsembleSpec) bool {
+func RestrictsClients(spec *v1alpha1.ZooKeeperEnsembleSpec) bool {
 	switch network := &spec.Network; {
 	case network.Policy == v1alpha1.NetworkPolicyDisabled:
 		return false

@@ -52,7 +52,7 @@ func TestRestoresAndPVCsCompareEffectiveProtections(t *testing.T) {
 	source, claim := withSpec(t, "{}"), &metav1.ObjectMeta{}
 	record, err := json.Marshal(Of(source))
 	require.NoError(t, err)
-	RecordOnClaim(source, claim)
+	RecordOnClaim(source, claim, false)
 	for spec, lost := range lostDefaults {
 		e := withSpec(t, spec)
 		err := contract.CheckProtections(record, Unprotected(e), "zk")
@@ -64,6 +64,30 @@ func TestRestoresAndPVCsCompareEffectiveProtections(t *testing.T) {
 		}
 		if got := DroppedFromClaim(e, &metav1.ObjectMeta{}); len(got) > 0 {
 			t.Errorf("%s drops %v of a PVC without the annotation", spec, got)
+		}
+	}
+}
+
+func TestOpenPortsAreNotRecordedAsProtected(t *testing.T) {
+	t.Parallel()
+	source, open, claim := withSpec(t, "{}"), withSpec(t, "{network: {policy: Disabled}}"), &metav1.ObjectMeta{}
+	source.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionSecure, Message: "Anyone can write. " + v1alpha1.MessagePortsStayOpen}}
+	record, err := json.Marshal(Of(source))
+	require.NoError(t, err)
+	require.NoError(t, contract.CheckProtections(record, Unprotected(open), "zk"))
+	if RecordOnClaim(source, claim, true); !slices.Equal(recordedOn(claim), []string{"quotaProtection", "tls.quorum"}) {
+		t.Errorf("the PVC records %v", recordedOn(claim))
+	}
+}
+
+func TestAdviceUndoesWhatTurnedAProtectionOff(t *testing.T) {
+	t.Parallel()
+	record, err := json.Marshal(Of(withSpec(t, "{authentication: {sasl: {}}}")))
+	require.NoError(t, err)
+	err = contract.CheckProtections(record, Unprotected(withSpec(t, "{tls: {quorum: {mode: Disabled}}, network: {policy: Disabled}, quotaProtection: Disabled}")), "zk")
+	for _, want := range []string{"narrow any network.clients", "remove quotaProtection", "remove tls.quorum.mode", "set authentication.sasl."} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }

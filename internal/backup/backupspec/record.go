@@ -24,7 +24,7 @@ type Record struct {
 func Of(e *v1alpha1.ZooKeeperEnsemble) *Record {
 	r := &Record{Namespace: e.Namespace, Name: e.Name, Spec: *e.Spec.DeepCopy()}
 	r.Spec.Bootstrap, r.Spec.Mode, r.Spec.Update.Paused = v1alpha1.Bootstrap{}, "", false
-	r.Protections = protections(&e.Spec, true)
+	r.Protections = inEffect(&e.Spec, e.ReportsOpenPorts())
 	r.omitCredentials()
 	return r
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -41,8 +42,8 @@ func summarizeSecurity(e *v1alpha1.ZooKeeperEnsemble) securitySummary {
 		Pending:       kube.ConditionOf(e, v1alpha1.ConditionReady).Reason != v1alpha1.ReasonAsSpecified,
 	}
 	secure := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionSecure)
-	found.defaultClients = workload.UsesDefaultClients(e) && secure != nil && !strings.Contains(secure.Message, workload.StaysOpenMessage)
-	found.ClientsRestricted = found.defaultClients || len(spec.Network.Clients) > 0 && !spec.Network.AdmitsAllClients()
+	found.defaultClients = workload.UsesDefaultClients(e) && secure != nil && !e.ReportsOpenPorts()
+	found.ClientsRestricted = (found.defaultClients || len(spec.Network.Clients) > 0) && backupspec.RestrictsClients(spec)
 	if reached := cmp.Or(e.Status.TLS.Quorum, zkconfig.QuorumPlain.String()); reached != workload.WantedQuorumTLS(e).String() {
 		found.QuorumTLSStage = reached
 		if e.Status.ObservedGeneration == 0 {
@@ -101,7 +102,7 @@ func (s securitySummary) networkText() string {
 	switch {
 	case s.NetworkPolicy == v1alpha1.NetworkPolicyDisabled:
 		return string(s.NetworkPolicy)
-	case s.defaultClients:
+	case s.defaultClients && s.ClientsRestricted:
 		return string(s.NetworkPolicy) + "; the client port is open to this namespace and its load balancers"
 	case s.ClientsRestricted:
 		return string(s.NetworkPolicy) + "; the client port is open to spec.network.clients"

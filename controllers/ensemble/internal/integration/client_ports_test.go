@@ -57,6 +57,19 @@ func (h *harness) portsOpen() bool {
 	})
 }
 
+func (h *harness) trafficPolicy() corev1.ServiceExternalTrafficPolicy {
+	h.Helper()
+	service := &corev1.Service{}
+	h.Read("zk", service)
+	return service.Spec.ExternalTrafficPolicy
+}
+
+func balancedFor(cidr string) func(*v1alpha1.ZooKeeperEnsemble) {
+	return func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Services.Client = v1alpha1.ClientService{Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{cidr}}
+	}
+}
+
 // pass lets time pass in steps of the steady-state interval.
 func (h *harness) pass(d time.Duration) {
 	h.Helper()
@@ -104,6 +117,9 @@ func (h *harness) printedPatch(e *v1alpha1.ZooKeeperEnsemble) string {
 	h.Helper()
 	h.awaitStalled(e, v1alpha1.ReasonClientsNotAdmitted)
 	message := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionStalled).Message
+	if !strings.Contains(message, "only if no GitOps tool") {
+		h.Errorf("the message does not warn of a revert: %s", message)
+	}
 	_, patch, found := strings.Cut(message, "kubectl patch zke zk --namespace "+h.Namespace+" --type merge --patch '")
 	if patch, whole := strings.CutSuffix(patch, "'"); found && whole {
 		return patch
@@ -180,16 +196,11 @@ func TestClientPorts_AreCheckedAfterTheUpdateToANewOperator(t *testing.T) {
 	e := h.settledOpen(func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Services.Client = v1alpha1.ClientService{Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{"192.0.2.0/24"}}
 	})
-	trafficPolicy := func() corev1.ServiceExternalTrafficPolicy {
-		service := &corev1.Service{}
-		h.Read("zk", service)
-		return service.Spec.ExternalTrafficPolicy
-	}
 	before := h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = true })
 	h.Operators[0].Reconciler.Settings.AgentImage = "operator:next"
-	if h.expectOpenAfter(90*time.Second, true); trafficPolicy() != corev1.ServiceExternalTrafficPolicyCluster {
-		t.Error("the load balancer changed before the update")
+	if h.expectOpenAfter(90*time.Second, true); h.trafficPolicy() != corev1.ServiceExternalTrafficPolicyLocal {
+		t.Error("the pause changed a load balancer that had the current default")
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = false })
 	h.awaitNotReady(e, v1alpha1.ReasonCheckingClients)
@@ -197,12 +208,82 @@ func TestClientPorts_AreCheckedAfterTheUpdateToANewOperator(t *testing.T) {
 	h.expectOpenAfter(90*time.Second, true)
 	set := &appsv1.StatefulSet{}
 	h.Read("zk", set)
-	if patch := h.printedPatch(e); !strings.Contains(patch, "192.0.2.0/24") || !h.replaced(before["zk-0"]) || trafficPolicy() != corev1.ServiceExternalTrafficPolicyLocal {
-		t.Errorf("after the update, the patch is %s and the traffic policy %s", patch, trafficPolicy())
+	if patch := h.printedPatch(e); !strings.Contains(patch, "192.0.2.0/24") || !h.replaced(before["zk-0"]) || h.trafficPolicy() != corev1.ServiceExternalTrafficPolicyLocal {
+		t.Errorf("after the update, the patch is %s and the traffic policy %s", patch, h.trafficPolicy())
 	}
 	if workload.UpgradeStateOf(set) == workload.UpgradeStarted {
 		t.Error("the stall would stop the rollout to other ensembles")
 	}
+}
+
+func TestClientPorts_AWaitingEnsembleKeepsItsTurnAndItsTrafficPolicy(t *testing.T) {
+	t.Parallel()
+	m := waitingEnsemble(t)
+	m.editSet("zk", func(set *appsv1.StatefulSet) {
+		set.Annotations[workload.DefaultsAnnotation] = strings.Replace(set.Annotations[workload.DefaultsAnnotation], ",quorum-tls", "", 1)
+	})
+	m.change(m.e, func(e *v1alpha1.ZooKeeperEnsemble) {
+		balancedFor("192.0.2.0/24")(e)
+		e.Spec.Network.Clients = []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: "192.0.2.0/24"}}}
+	})
+	if m.AwaitSettled(m.e); m.membersWith(newAgent) > 0 || m.trafficPolicy() != corev1.ServiceExternalTrafficPolicyCluster {
+		t.Fatalf("before its turn, the traffic policy is %s\n%s", m.trafficPolicy(), m.Dump())
+	}
+	m.changeTemplate(m.e)
+	if m.Eventually("the ensemble is updated", m.isUpgraded); m.trafficPolicy() != corev1.ServiceExternalTrafficPolicyLocal {
+		t.Errorf("after the update, the traffic policy is %s", m.trafficPolicy())
+	}
+}
+
+func TestClientPorts_SourceRangesAdmitNoPod(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e, apps := h.settledOpen(balancedFor("0.0.0.0/0")), h.otherNamespace()
+	external := make([]netip.Addr, 0, 80)
+	for i := range cap(external) { // they are searched before the Pod, and for longer than the wait
+		external = append(external, netip.AddrFrom4([4]byte{10, 0, 0, byte(1 + i)}))
+	}
+	h.Servers.SetClients(1, external...)
+	h.Servers.SetClients(2, h.clientPod(apps, 1, func(*corev1.Pod) {}))
+	h.expectOpenAfter(2*time.Minute, true)
+	if patch := h.printedPatch(e); !strings.Contains(patch, apps) || strings.Count(patch, "cidr") != 1 {
+		t.Errorf("the patch is %s", patch)
+	}
+	h.Servers.SetClients(2)
+	h.expectOpenAfter(90*time.Second, false)
+	if h.awaitReady(e); !strings.Contains(kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionSecure).Message, "a /0 network") {
+		t.Errorf("the conditions do not say that every address is admitted: %+v", e.Status.Conditions)
+	}
+}
+
+func TestClientPorts_APodWhoseAddressIsPublishedLateIsAdmitted(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settledOpen()
+	address := h.clientPod(h.Namespace, 1, func(pod *corev1.Pod) { pod.Status.PodIP, pod.Status.PodIPs = "", nil })
+	h.Servers.SetClients(1, address)
+	h.awaitStalled(e, v1alpha1.ReasonClientsNotAdmitted)
+	pod := &corev1.Pod{}
+	h.Read("client1", pod)
+	pod.Status.PodIP, pod.Status.PodIPs = address.String(), []corev1.PodIP{{IP: address.String()}}
+	h.Must(h.Status().Update(t.Context(), pod))
+	h.expectOpenAfter(80*time.Second, false)
+}
+
+func TestClientPorts_ARecreatedEnsembleIsAsOpenAsItsPVCsRecord(t *testing.T) {
+	t.Parallel()
+	h := &migrationHarness{harness: newSteppedHarness(t)}
+	h.installSource(nil)
+	migrated := func(e *v1alpha1.ZooKeeperEnsemble) {
+		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationMigration, `{"source":"old","path":"offline"}`)
+	}
+	h.deleteEnsemble(h.settled(1, migrated))
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Network.Clients = v1alpha1.AllClients() }) // it does not stall
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Network.Clients = nil })
+	h.AwaitSettled(e)
+	h.deleteEnsemble(e)
+	h.settled(1, migrated)
+	h.expectOpenAfter(20*time.Second, false)
 }
 
 func TestClientPorts_PatchFitsForManyClients(t *testing.T) {
@@ -254,7 +335,7 @@ func TestClientPorts_StayOpenWhilePausedOrStopped(t *testing.T) {
 	e := h.settledOpen()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = true })
 	h.expectOpenAfter(2*time.Minute, true)
-	if h.Read("zk", e); !strings.Contains(kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionSecure).Message, workload.StaysOpenMessage) {
+	if h.Read("zk", e); !strings.Contains(kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionSecure).Message, v1alpha1.MessagePortsStayOpen) {
 		t.Errorf("the conditions do not say that the ports are open: %+v", e.Status.Conditions)
 	}
 	h.stopEnsemble(e)

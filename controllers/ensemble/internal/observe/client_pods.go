@@ -21,7 +21,7 @@ import (
 const (
 	// maxPodSearches bounds the searches of all namespaces for an address in one check.
 	maxPodSearches = 8
-	// maxUnknownAddresses is the number of clients without a Pod after which the searches end.
+	// maxUnknownAddresses is the number of clients without a Pod after which only those in a source range are searched.
 	maxUnknownAddresses = 32
 	// identifyTimeout bounds the requests of one check, which the other work of the reconcile waits for.
 	identifyTimeout = 3 * time.Second
@@ -43,23 +43,43 @@ type seenClient struct {
 	seen      time.Time
 	origin    origin
 	namespace string // with otherPod
+	// inRange means that a load balancer's source range has the address. That admits no Pod, because some
+	// network plugins match none by ipBlock.
+	inRange bool
 }
 
-// withoutSourceRanges removes the addresses in the source ranges of the ensemble's load balancers.
-func withoutSourceRanges(e *v1alpha1.ZooKeeperEnsemble, addresses []netip.Addr) []netip.Addr {
-	for _, text := range workload.SourceRanges(e) {
-		network, _ := netip.ParsePrefix(text) // an invalid one contains no address
-		addresses = slices.DeleteFunc(addresses, network.Contains)
+// markSourceRanges records which clients are in the source ranges of the ensemble's load balancers.
+func markSourceRanges(e *v1alpha1.ZooKeeperEnsemble, clients map[netip.Addr]seenClient) {
+	ranges := workload.SourceRanges(e)
+	networks := make([]netip.Prefix, len(ranges))
+	for i, text := range ranges {
+		networks[i], _ = netip.ParsePrefix(text) // an invalid one contains no address
 	}
-	return addresses
+	for address, c := range clients {
+		c.inRange = slices.ContainsFunc(networks, func(network netip.Prefix) bool { return network.Contains(address) })
+		clients[address] = c
+	}
+}
+
+// splitByRange returns the sorted addresses of the clients with one of some origins, inside and outside the source ranges.
+func splitByRange(clients map[netip.Addr]seenClient, from ...origin) (inside, outside []netip.Addr) {
+	for _, address := range clientsFrom(clients, from...) {
+		if clients[address].inRange {
+			inside = append(inside, address)
+		} else {
+			outside = append(outside, address)
+		}
+	}
+	return inside, outside
 }
 
 // identifyClients finds the Pods of new clients. One list identifies all clients in a namespace, so the
-// number of requests depends on the number of namespaces, and is zero while the clients stay the same.
-func (ob *Observer) identifyClients(ctx context.Context, snap *state.Snapshot, clients map[netip.Addr]seenClient) error {
+// number of requests depends on the number of namespaces, and is zero while the clients stay the same. With again,
+// it also looks for the clients without a Pod in the ensemble's namespace, because a Pod can connect before its status has its address.
+func (ob *Observer) identifyClients(ctx context.Context, snap *state.Snapshot, clients map[netip.Addr]seenClient, again bool) error {
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()
-	if added := clientsFrom(clients, unchecked); len(added) > 0 {
+	if added := clientsFrom(clients, unchecked); len(added) > 0 || again && len(clientsFrom(clients, notLocal, plainAddress)) > 0 {
 		if _, err := ob.matchPods(ctx, snap, clients, client.InNamespace(snap.Ensemble.Namespace)); err != nil {
 			return err
 		}
@@ -78,8 +98,11 @@ func (ob *Observer) identifyClients(ctx context.Context, snap *state.Snapshot, c
 // searchAllNamespaces looks for the Pods of some of the clients outside the ensemble's namespace.
 func (ob *Observer) searchAllNamespaces(ctx context.Context, snap *state.Snapshot, clients map[netip.Addr]seenClient) {
 	for range maxPodSearches {
-		pending := clientsFrom(clients, notLocal)
-		if len(pending) == 0 || len(clientsFrom(clients, plainAddress)) >= maxUnknownAddresses {
+		pending, outside := splitByRange(clients, notLocal)
+		if _, unknown := splitByRange(clients, plainAddress); len(unknown) < maxUnknownAddresses {
+			pending = slices.Concat(outside, pending)
+		}
+		if len(pending) == 0 {
 			return
 		}
 		namespace, err := ob.matchPods(ctx, snap, clients, client.MatchingFields{"status.podIP": pending[0].String()})
@@ -87,7 +110,7 @@ func (ob *Observer) searchAllNamespaces(ctx context.Context, snap *state.Snapsho
 			_, err = ob.matchPods(ctx, snap, clients, client.InNamespace(namespace))
 		}
 		if err != nil && !apierrors.IsForbidden(err) {
-			log.FromContext(ctx).V(1).Info("Cannot find the Pod of a client, so it is reported by address until the next check", "error", err)
+			log.FromContext(ctx).V(1).Info("Cannot find the Pod of a client, so the next check searches again", "error", err)
 			return
 		}
 		changeOrigin(clients, pending[0], notLocal, plainAddress)
@@ -96,10 +119,15 @@ func (ob *Observer) searchAllNamespaces(ctx context.Context, snap *state.Snapsho
 
 // searchWatchedNamespaces replaces the search of all namespaces for an operator that may read only some.
 func (ob *Observer) searchWatchedNamespaces(ctx context.Context, snap *state.Snapshot, clients map[netip.Addr]seenClient) {
+	failed := false
 	for _, namespace := range ob.Watched {
 		if namespace != snap.Ensemble.Namespace && len(clientsFrom(clients, notLocal)) > 0 {
-			_, _ = ob.matchPods(ctx, snap, clients, client.InNamespace(namespace)) // after a failure, its clients are reported by address
+			_, err := ob.matchPods(ctx, snap, clients, client.InNamespace(namespace))
+			failed = failed || err != nil && !apierrors.IsForbidden(err)
 		}
+	}
+	if failed {
+		return // the next check searches again
 	}
 	for _, address := range clientsFrom(clients, notLocal) {
 		changeOrigin(clients, address, notLocal, plainAddress)
@@ -173,9 +201,9 @@ func outsiders(clients map[netip.Addr]seenClient) state.Outsiders {
 	for _, address := range clientsFrom(clients, otherPod) {
 		namespaces[clients[address].namespace] = true
 	}
-	found := state.Outsiders{Namespaces: slices.Sorted(maps.Keys(namespaces)), Addresses: clientsFrom(clients, plainAddress, notLocal)}
-	if found.Exist() { // the patch must admit every client that may be one
-		found.Addresses = clientsFrom(clients, plainAddress, notLocal, unchecked)
+	found := state.Outsiders{Namespaces: slices.Sorted(maps.Keys(namespaces))}
+	if _, found.Addresses = splitByRange(clients, plainAddress, notLocal); found.Exist() { // the patch must admit every client that may be one
+		_, found.Addresses = splitByRange(clients, plainAddress, notLocal, unchecked)
 	}
 	return found
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 )
 
 const (
@@ -33,9 +34,10 @@ const (
 
 // clientWatch is what the checks of an ensemble's clients have found so far. Losing it only delays the closing.
 type clientWatch struct {
-	members string    // see [connectionEpoch]
-	since   time.Time // when these members began to report their clients without a gap
-	checked time.Time
+	members  string    // see [connectionEpoch]
+	since    time.Time // when these members began to report their clients without a gap
+	checked  time.Time
+	relisted time.Time // when the clients without a Pod were last looked up again
 	// failing is when the checks began to fail, and failure why the last one did.
 	failing   time.Time
 	failure   string
@@ -60,7 +62,7 @@ func (ob *Observer) observeClientPorts(ctx context.Context, snap *state.Snapshot
 		policy = nil
 	}
 	isNew := policy == nil && snap.VoterSet == nil
-	if !isNew && !workload.StillOpen(policy, snap.VoterSet) {
+	if isNew && wasClosed(snap) || !isNew && !workload.StillOpen(policy, snap.VoterSet) {
 		ob.clientWatches.Delete(e.UID)
 		return nil
 	}
@@ -72,6 +74,13 @@ func (ob *Observer) observeClientPorts(ctx context.Context, snap *state.Snapshot
 		ob.clientWatches.Set(e.UID, clientWatch{clients: watch.clients})
 	}
 	return err
+}
+
+// wasClosed reports whether the PVCs of a recreated ensemble record that its client ports were closed.
+func wasClosed(snap *state.Snapshot) bool {
+	return slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool {
+		return !kube.IsTerminating(c) && backupspec.ClaimRestrictsClients(&c.ObjectMeta)
+	})
 }
 
 // updateIsComplete reports whether all members serve clients with this operator's agent, and no user defers changes.
@@ -139,7 +148,7 @@ func (ob *Observer) checkClients(ctx context.Context, snap *state.Snapshot, watc
 	if now.Sub(watch.since) >= wait {
 		maps.DeleteFunc(clients, func(_ netip.Addr, c seenClient) bool { return now.Sub(c.seen) >= wait })
 	}
-	for _, address := range withoutSourceRanges(snap.Ensemble, connected.Addresses) {
+	for _, address := range connected.Addresses {
 		c, known := clients[address]
 		if !known && len(clients) >= maxWatchedClients {
 			watch.truncated = now
@@ -148,8 +157,18 @@ func (ob *Observer) checkClients(ctx context.Context, snap *state.Snapshot, watc
 		c.seen = now
 		clients[address] = c
 	}
-	if err := ob.identifyClients(ctx, snap, clients); err != nil && failure == "" {
+	markSourceRanges(snap.Ensemble, clients)
+	again := now.Sub(watch.relisted) >= wait
+	if again {
+		watch.relisted = now
+	}
+	err := ob.identifyClients(ctx, snap, clients, again)
+	switch pending, _ := splitByRange(clients, notLocal); {
+	case failure != "":
+	case err != nil:
 		watch.since, watch.failure = now, "the Pods cannot be listed: "+kube.Line(err.Error())
+	case len(pending) > 0:
+		watch.since, watch.failure = now, "the search for Pods among the clients in the load balancers' source ranges is not complete"
 	}
 	watch.clients = clients
 }

@@ -59,7 +59,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 	in.PreferClose = ob.kubernetesVersion().Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing() && !snap.AnyMember(state.IsUnusable), snap.HasServed()
 	in.StaysOpen = snap.Network.StaysOpen
-	in.Deferred = in.StaysOpen && snap.Facts.Update.Paused && !snap.RunsCurrentAgent()
+	in.Deferred = snap.VoterSet != nil && !workload.HasCurrentDefaults(snap.VoterSet)
 	in.Unstarted = newestIsUnstarted(snap)
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))

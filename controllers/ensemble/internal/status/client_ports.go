@@ -47,16 +47,19 @@ func closingMessage(snap *state.Snapshot) string {
 	}
 }
 
+// manifestAdvice precedes a patch. If a tool reverts it, the ports close without another check.
+const manifestAdvice = "put the list of this command in your manifest. Run the command only if no GitOps tool manages the ensemble, because a revert cuts them off: "
+
 // outsidersMessage ends with the narrowest patch that admits the clients and fits into a message.
 func outsidersMessage(e *v1alpha1.ZooKeeperEnsemble, o state.Outsiders) string {
 	intro := "The client ports stay open to all sources, because closing them would cut off clients " + describeOutsiders(o) + ". "
 	for _, bits := range []struct{ v4, v6 int }{{32, 128}, {24, 64}, {16, 48}} {
-		message := intro + "To admit them, run this command, and add the same list to your manifest: " + clientsPatch(e, admitting(e, o, bits.v4, bits.v6))
+		message := intro + "To admit them, " + manifestAdvice + clientsPatch(e, admitting(e, o, bits.v4, bits.v6))
 		if len(message) <= kube.MaxLine && !o.Incomplete {
 			return message
 		}
 	}
-	return intro + "They are too many to list here. List them in spec.network.clients, or admit all sources: " + clientsPatch(e, v1alpha1.AllClients())
+	return intro + "They are too many to list here. List them in spec.network.clients, or to admit all sources, " + manifestAdvice + clientsPatch(e, v1alpha1.AllClients())
 }
 
 func describeOutsiders(o state.Outsiders) string {

@@ -58,8 +58,9 @@ func earlierBackupsMessage(snap *state.Snapshot, _ plan.Decision) string {
 // protectionsMissingMessage returns the message for the ProtectionsMissing reason.
 func protectionsMissingMessage(snap *state.Snapshot, _ plan.Decision) string {
 	return fmt.Sprintf("The spec is not applied, because the data on the retained PVCs was protected by %s, which the spec lacks. "+
-		"Add these settings to the spec, or to serve the data without them, run: %s",
-		strings.Join(snap.DroppedProtections, ", "), annotateCommand(snap.Ensemble, backupspec.AnnotationAllowUnprotected, "true"))
+		"%s. To serve the data with fewer protections instead, run: %s",
+		strings.Join(snap.DroppedProtections, ", "), backupspec.Advice(snap.DroppedProtections),
+		annotateCommand(snap.Ensemble, backupspec.AnnotationAllowUnprotected, "true"))
 }
 
 func annotateCommand(e *v1alpha1.ZooKeeperEnsemble, key, value string) string {

@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/backup/backupspec"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -78,9 +79,11 @@ func reachMessage(snap *state.Snapshot) string {
 	case network.Policy == v1alpha1.NetworkPolicyDisabled:
 		parts = append(parts, "The ensemble has no NetworkPolicy (spec.network.policy)")
 	case snap.Network.StaysOpen:
-		parts = append(parts, workload.StaysOpenMessage)
+		parts = append(parts, v1alpha1.MessagePortsStayOpen)
 	case network.AdmitsAllClients():
 		parts = append(parts, "The NetworkPolicy admits all sources to the client ports (spec.network.clients)")
+	case !backupspec.RestrictsClients(&snap.Ensemble.Spec):
+		parts = append(parts, "The NetworkPolicy admits every namespace or a /0 network to the client ports (spec.network.clients, loadBalancerSourceRanges)")
 	}
 	return cmp.Or(strings.Join(parts, ". "), "If the NetworkPolicy is enforced, it limits who can reach the ports (spec.network.clients)")
 }

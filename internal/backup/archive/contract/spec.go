@@ -35,8 +35,29 @@ func CheckProtections(record []byte, lacks []string, ensemble string) error {
 	if len(dropped) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the data was protected by %s, which %s lacks. Add these settings to its spec, or let kubectl zk restore create an ensemble from the stored spec. %s",
-		strings.Join(dropped, ", "), ensemble, UnprotectedHelp(ensemble))
+	return fmt.Errorf("the data was protected by %s, which %s lacks. %s. Alternatively, let kubectl zk restore create an ensemble from the stored spec. %s",
+		strings.Join(dropped, ", "), ensemble, ProtectionsAdvice(dropped), UnprotectedHelp(ensemble))
+}
+
+// ProtectionsAdvice says how a spec regains some protections. Those that are on by default were turned off by a value.
+func ProtectionsAdvice(dropped []string) string {
+	var steps, missing []string
+	for _, protection := range dropped {
+		switch protection {
+		case ProtectionNetwork:
+			steps = append(steps, "narrow any network.clients or loadBalancerSourceRanges that admit everybody, and do not disable network.policy")
+		case ProtectionQuotas:
+			steps = append(steps, "remove quotaProtection")
+		case "tls.quorum":
+			steps = append(steps, "remove tls.quorum.mode")
+		default:
+			missing = append(missing, protection)
+		}
+	}
+	if len(missing) > 0 {
+		steps = append(steps, "set "+strings.Join(missing, ", "))
+	}
+	return "In the spec, " + strings.Join(steps, "; ")
 }
 
 // UnprotectedHelp explains how to skip [CheckProtections].
