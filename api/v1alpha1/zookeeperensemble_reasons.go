@@ -80,7 +80,7 @@ const (
 	ReasonRecordUnreadable = "RecordUnreadable"
 	// ReasonMembersUnreachable: The operator cannot reach enough members to confirm a quorum. Clients may still be served.
 	ReasonMembersUnreachable = "MembersUnreachable"
-	// ReasonQuorumLost: Fewer than a majority of the voters are serving, so no write is accepted.
+	// ReasonQuorumLost: Fewer than a majority of the voters are serving, so no write is accepted. This is normal for a moment during the leader election of a rolling update.
 	ReasonQuorumLost = "QuorumLost"
 	// ReasonMajorityLost: Too few voters have data for a quorum: the other volumes are missing, empty, corrupt or from an earlier data generation. Nothing is overwritten.
 	ReasonMajorityLost = "MajorityLost"

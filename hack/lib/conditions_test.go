@@ -22,7 +22,6 @@ var mayMixOperators = []string{
 	"controllers/ensemble/plan/next.go",
 	"controllers/ensemble/plan/observation.go",
 	"controllers/ensemble/plan/order_test.go",
-	"controllers/ensemble/workload/agentimage.go",
 	"internal/agent/prepare/disk_case_test.go",
 	"internal/agent/prepare/grant.go",
 	"internal/agent/prepare/invariants_test.go",

@@ -53,7 +53,7 @@ func (o *Observation) stuckVotersFirst(m *Member) bool {
 // an outage. It waits until every member that has the newest revision serves.
 func stuckBesideQuorum(o *Observation) (Decision, bool) {
 	next := o.nextStuck(o.Wanted)
-	if next == nil || o.Update.Settling && !next.CutOff || o.count(func(m *Member) bool {
+	if next == nil || (o.Update.Settling && !next.CutOff) || o.count(func(m *Member) bool {
 		tries := m.Revision != Outdated && !serves(m) && !m.NeedsRepair()
 		return (m.Group == Voters || next.Group == Observers) && o.Wanted(m) && (m.Pod != Present || m.Health == Unknown || tries)
 	}) > 0 {

@@ -59,7 +59,7 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	switch {
 	case newest == hash && in.Complete && rollout.Complete(live):
 		return nil
-	case newest != hash && newest != "" && was[agentImageAnnotation] != "" && (in.Complete || in.Served && !remembers):
+	case newest != hash && newest != "" && was[agentImageAnnotation] != "" && (in.Complete || (in.Served && !remembers)):
 		return heldAnnotations(live)
 	case !remembers:
 		return nil

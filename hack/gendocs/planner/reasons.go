@@ -116,7 +116,7 @@ var plannerSections = []section{
 		row("MembersUnreachable", "The operator cannot reach enough members to confirm a quorum. Clients may still be served.",
 			advice+"test a client. If it fails, check the Pods and nodes. Otherwise check NetworkPolicies, the service mesh and the operator's node. "+
 				"If the servers log `Too many connections from`, raise [`maxClientCnxns`](configuration.md#connection-limits)."),
-		row("QuorumLost", "Fewer than a majority of the voters are serving, so no write is accepted.",
+		row("QuorumLost", "Fewer than a majority of the voters are serving, so no write is accepted. This is normal for a moment during the leader election of a rolling update.",
 			advice+"fix the cause in the status, such as a failed node or a full volume. For a wrong setting or a lack of memory, [correct the spec](repair.md#correct-the-spec-during-an-outage)."),
 		row("MajorityLost", "Too few voters have data for a quorum: the other volumes are missing, empty, corrupt or from an earlier data generation. Nothing is overwritten.",
 			advice+"follow [disaster recovery](disaster-recovery.md#a-majority-of-the-volumes-is-lost).",

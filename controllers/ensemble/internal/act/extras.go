@@ -28,12 +28,7 @@ func (ex *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d pla
 		timeout = webhookTimeout
 	}
 	deadline := time.Now().Add(timeout)
-	if snap.AwaitsArchive(d) {
-		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.supplyArchive(ctx, snap, outcome) }))
-	}
-	if d.Reason == plan.CheckingStore || d.Reason == plan.EarlierBackupsFound {
-		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.syncStoreCheck(ctx, snap) }))
-	}
+	outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.syncStoreJobs(ctx, snap, d, outcome) }))
 	for _, write := range ex.extraWrites(snap, outcome) {
 		err := withDeadline(ctx, deadline, write)
 		switch {
@@ -45,6 +40,18 @@ func (ex *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d pla
 		if errors.Is(err, ErrAPITimeout) || errors.Is(err, state.ErrChanged) || ctx.Err() != nil {
 			return
 		}
+	}
+}
+
+// syncStoreJobs manages the Job that the decision waits for, if any.
+func (ex *Executor) syncStoreJobs(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) error {
+	switch {
+	case snap.AwaitsArchive(d):
+		return ex.supplyArchive(ctx, snap, outcome)
+	case d.Reason == plan.CheckingStore || d.Reason == plan.EarlierBackupsFound:
+		return ex.syncStoreCheck(ctx, snap)
+	default:
+		return nil
 	}
 }
 

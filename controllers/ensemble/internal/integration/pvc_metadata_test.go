@@ -44,6 +44,7 @@ func TestPVCMetadataFollowsTheSpec(t *testing.T) {
 	})
 	data, log = claims()
 	delete(log.Annotations, "zkensemble.dev/defaults") // from the PVC template
+	delete(log.Annotations, "zkensemble.dev/protections")
 	if l := data.Labels; l["team"] != "b" || l["tier"] != "" || l["foreign"] != "stays" || l[v1alpha1.LabelEnsemble] != "zk" || len(log.Annotations) > 0 {
 		t.Errorf("data has %v, log has %v", l, log.Annotations)
 	}

@@ -198,7 +198,7 @@ func TestSpecRejectedByDryRunStalls(t *testing.T) {
 	}
 }
 
-func TestCRDRejectsOnlyOperatorManagedProperties(t *testing.T) {
+func TestCRDRejectsOnlyOperatorManagedAndUnsafeProperties(t *testing.T) {
 	t.Parallel()
 	const secret = "sesame"
 	h := newSteppedHarness(t)
@@ -212,7 +212,7 @@ func TestCRDRejectsOnlyOperatorManagedProperties(t *testing.T) {
 			Spec:       v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.5", Config: v1alpha1.Properties{key: secret}},
 		}, client.DryRunAll)
 		switch {
-		case (err != nil) != (d.Owner == catalogue.Operator):
+		case (err != nil) != (d.Owner == catalogue.Operator || catalogue.IsUnsafe(key, secret)):
 			t.Errorf("%s belongs to the %s, and the API server says: %v", key, d.Owner, err)
 		case err == nil:
 		case !strings.Contains(err.Error(), d.Name) || !strings.Contains(err.Error(), workload.FieldOf(d)) || strings.Contains(err.Error(), secret):

@@ -284,7 +284,7 @@ func (s *Servers) takeKeys(ctx context.Context) {
 	}
 	ring := keyring.Read(secret.Data)
 	for id, pod := range s.pods {
-		if workload.QuorumTLSOf(&pod.Spec) == zkconfig.QuorumPlain || id == s.deaf {
+		if workload.QuorumTLSOf(&pod.Spec) == zkconfig.QuorumPlain || id == s.deaf || s.Agent(id) == nil {
 			continue
 		}
 		state, uses := *s.Agent(id), agentapi.Certificates{}
