@@ -192,7 +192,7 @@ const (
 	ReasonWriteRefused = "WriteRefused"
 	// ReasonObjectsTerminating: A managed object, the namespace or the ensemble is being deleted. Rolling updates and scaling wait until the object is recreated. Deleting a StatefulSet with --cascade=foreground stops all its Pods, but keeps the volumes.
 	ReasonObjectsTerminating = "ObjectsTerminating"
-	// ReasonReconfigRefused: The servers rejected a reconfiguration, and the operator retries.
+	// ReasonReconfigRefused: The servers rejected a reconfiguration, or the operator cannot send it. The operator retries.
 	ReasonReconfigRefused = "ReconfigRefused"
 	// ReasonScalingReverted: Another tool scaled a StatefulSet down, and the operator reverted that. The event names the tool. To stop the members, set spec.mode: Stop.
 	ReasonScalingReverted = "ScalingReverted"

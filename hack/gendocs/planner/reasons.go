@@ -235,8 +235,8 @@ var otherSection = section{"Other conditions and events", `<a id="reasons-of-sin
 	row("ObjectsTerminating", "A managed object, the namespace or the ensemble is being deleted. Rolling updates and scaling wait until the object is recreated. "+
 		"Deleting a StatefulSet with `--cascade=foreground` stops all its Pods, but keeps the volumes.",
 		advice+"if it lasts, check the finalizers in the message."),
-	row("ReconfigRefused", "The servers rejected a reconfiguration, and the operator retries.",
-		advice+"for a permission error, restore or delete the edited superuser Secret. Otherwise check that the new members are in sync."),
+	row("ReconfigRefused", "The servers rejected a reconfiguration, or the operator cannot send it. The operator retries.",
+		advice+"for an error about permissions or credentials, restore or delete the edited superuser Secret. For a timeout, allow the operator to reach port 8077 of the members. Otherwise check that the new members are in sync."),
 	row("ScalingReverted", "Another tool scaled a StatefulSet down, and the operator reverted that. The event names the tool. To stop the members, set `spec.mode: Stop`."),
 	row("SpecWarning", "`status.warnings` lists a risk and its fix, such as an even number of voters."),
 	row("QuorumSpread", "`FaultTolerant` is true: the quorum survives the loss of any node, or of any zone with [zone spread](../platforms.md#zones)."),

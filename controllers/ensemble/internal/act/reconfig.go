@@ -1,15 +1,20 @@
 package act
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"syscall"
+	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/tunnel"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -44,11 +49,31 @@ func (ex *Executor) sendReconfig(ctx context.Context, snap *state.Snapshot, thro
 	if snap.Superuser == nil {
 		return state.ErrNoSuperuser
 	}
-	_, err := ex.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, through.SuperuserAddr(), snap.SuperuserPassword(), change)
+	members := ex.Members.ThroughTunnels(snap.SuperuserPassword())
+	_, err := members.Reconfig(ctx, through.SuperuserAddr(), snap.SuperuserPassword(), change)
+	if errors.Is(err, zkclient.ErrNoSession) {
+		err = cmp.Or(checkSuperuserPort(ctx, members, through), err)
+	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", state.ErrReconfig, err)
 	}
 	return nil
+}
+
+// checkSuperuserPort returns why the superuser cannot connect to a member. The client library drops that error, and a
+// session that merely failed is retried without a report. A refused connection means that the member has just stopped.
+func checkSuperuserPort(ctx context.Context, members *zkclient.Client, m *state.Member) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	switch conn, err := members.Dial(ctx, m.SuperuserAddr(), tunnel.Session); {
+	case err == nil:
+		_ = conn.Close()
+		return nil
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return nil
+	default:
+		return fmt.Errorf("connect to %s as the superuser: %w", m.LivePod.Name, err)
+	}
 }
 
 // withOtherQuorumPort returns the server entry with its quorum port switched to the alternate one. A leader whose own

@@ -302,7 +302,9 @@ func TestPlaintextEnsembleStartsOnVolumesThatRequiredTLS(t *testing.T) {
 	t.Parallel()
 	h := newHarnessWithCertificate(t)
 	h.deleteEnsemble(h.settled(3, requiresAll))
-	e := h.settled(3, plaintext)
+	e := h.settled(3, plaintext, func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Annotations = map[string]string{"zkensemble.dev/allow-unprotected-restore": "true"}
+	})
 	if !h.allHaveAccess(zkconfig.ClientAccess{}) || !h.allAtTLSStage(zkconfig.QuorumPlain) {
 		t.Errorf("it is not plain: %+v", e.Status)
 	}
