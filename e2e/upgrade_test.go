@@ -98,7 +98,7 @@ func (e *Ensemble) runsOtherAgentWithTLS(image string) func(context.Context) err
 		if err = errors.Join(err, e.list(ctx, &pods), e.isReady(ctx)); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return agentImage(&pod) == image }) || live.Status.TLS.Quorum != "Required" {
+		if slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return agentImage(&pod) == image }) || live.Status.TLS.Quorum != "Only" {
 			return fmt.Errorf("a member has the agent %s, or quorum TLS is %q: %q", image, live.Status.TLS.Quorum, live.Status.Warnings)
 		}
 		return nil
