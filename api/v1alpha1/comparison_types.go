@@ -39,18 +39,18 @@ type ComparisonStatus struct {
 	AcceptedData AcceptedDataStatus `json:"acceptedData,omitzero"`
 }
 
-// AcceptedDataPhase says what the annotation zkensemble.dev/accept-data-of still does.
+// AcceptedDataState says what the annotation zkensemble.dev/accept-data-of still does.
 // +kubebuilder:validation:Enum=Repairing;Applied;Ended
-type AcceptedDataPhase string
+type AcceptedDataState string
 
 const (
 	// AcceptedDataRepairing means that the members which may lack the chosen data are repaired.
-	AcceptedDataRepairing AcceptedDataPhase = "Repairing"
+	AcceptedDataRepairing AcceptedDataState = "Repairing"
 	// AcceptedDataApplied means that all members have the chosen data, but no comparison has found them equal.
 	// Steps do not wait for one that fails.
-	AcceptedDataApplied AcceptedDataPhase = "Applied"
+	AcceptedDataApplied AcceptedDataState = "Applied"
 	// AcceptedDataEnded means that the annotation is ignored.
-	AcceptedDataEnded AcceptedDataPhase = "Ended"
+	AcceptedDataEnded AcceptedDataState = "Ended"
 )
 
 // MaxAcceptedAnnotation is the length to which [AcceptedDataStatus.Annotation] is truncated.
@@ -63,10 +63,10 @@ type AcceptedDataStatus struct {
 	// +kubebuilder:validation:MaxLength=128
 	Annotation string `json:"annotation,omitempty"`
 
-	// phase is Repairing until all members have the chosen data, and then Applied. It is Ended once
+	// state is Repairing until all members have the chosen data, and then Applied. It is Ended once
 	// a comparison has found them equal, or they differ again.
 	// +optional
-	Phase AcceptedDataPhase `json:"phase,omitempty"`
+	State AcceptedDataState `json:"state,omitempty"`
 
 	// pods lists the members that have the chosen data, or get it from the repair that they wait for.
 	// +optional

@@ -5374,15 +5374,6 @@ spec:
                           value is a new choice.
                         maxLength: 128
                         type: string
-                      phase:
-                        description: |-
-                          phase is Repairing until all members have the chosen data, and then Applied. It is Ended once
-                          a comparison has found them equal, or they differ again.
-                        enum:
-                        - Repairing
-                        - Applied
-                        - Ended
-                        type: string
                       pods:
                         description: pods lists the members that have the chosen data,
                           or get it from the repair that they wait for.
@@ -5392,6 +5383,15 @@ spec:
                         maxItems: 256
                         type: array
                         x-kubernetes-list-type: set
+                      state:
+                        description: |-
+                          state is Repairing until all members have the chosen data, and then Applied. It is Ended once
+                          a comparison has found them equal, or they differ again.
+                        enum:
+                        - Repairing
+                        - Applied
+                        - Ended
+                        type: string
                     type: object
                   differenceTime:
                     description: |-

@@ -19,8 +19,8 @@ func (c *treeCheck) readChoice(snap *state.Snapshot) {
 	if snap.Facts.DataAccepted = snap.AcceptedMember() != nil; !snap.Facts.DataAccepted {
 		return
 	}
-	if c.accepted.Phase == "" {
-		c.accepted = v1alpha1.AcceptedDataStatus{Annotation: value, Phase: v1alpha1.AcceptedDataRepairing}
+	if c.accepted.State == "" {
+		c.accepted = v1alpha1.AcceptedDataStatus{Annotation: value, State: v1alpha1.AcceptedDataRepairing}
 		if c.last != nil && c.last.equal() {
 			c.last = nil // the user may know of a later difference
 		}
@@ -49,14 +49,14 @@ func (c *treeCheck) setHasChosenData(pod string, has bool) {
 func (c *treeCheck) keepAccepted(snap *state.Snapshot, compared treeScope) {
 	accepted := snap.AcceptedMember()
 	equal := equalTo(snap, accepted)
-	if c.accepted.Phase == v1alpha1.AcceptedDataApplied {
+	if c.accepted.State == v1alpha1.AcceptedDataApplied {
 		differs := func(m *state.Member) bool {
 			return c.diverged[m.LivePod.Name] || !slices.Contains(equal, m.LivePod.Name)
 		}
 		seenWithoutResult := c.last != nil && c.last.err != nil && c.last.sawDifference.Load()
 		if seenWithoutResult || slices.ContainsFunc(comparedMembers(snap), differs) {
 			// The user has not decided this difference.
-			c.accepted.Phase = v1alpha1.AcceptedDataEnded
+			c.accepted.State = v1alpha1.AcceptedDataEnded
 			snap.Facts.DataAccepted, snap.Facts.Trees, snap.Facts.LeaderSuspect = false, plan.TreesUncompared, true
 		}
 		return
@@ -80,8 +80,8 @@ func (c *treeCheck) advanceChoice(snap *state.Snapshot) {
 	switch {
 	case !snap.Facts.DataAccepted, c.disputed:
 	case c.comparedAll(snap) && c.last.equal():
-		c.accepted.Phase = v1alpha1.AcceptedDataEnded
+		c.accepted.State = v1alpha1.AcceptedDataEnded
 	case !snap.AnyMember(mayLackData):
-		c.accepted.Phase = v1alpha1.AcceptedDataApplied
+		c.accepted.State = v1alpha1.AcceptedDataApplied
 	}
 }

@@ -37,7 +37,7 @@ func awaitingRepair(i int) snapshotChange {
 func repairedFrom(pod string) snapshotChange {
 	return func(snap *state.Snapshot) {
 		accepting(pod)(snap)
-		snap.Ensemble.Status.Comparison.AcceptedData = v1alpha1.AcceptedDataStatus{Annotation: pod, Phase: v1alpha1.AcceptedDataApplied}
+		snap.Ensemble.Status.Comparison.AcceptedData = v1alpha1.AcceptedDataStatus{Annotation: pod, State: v1alpha1.AcceptedDataApplied}
 	}
 }
 

@@ -78,7 +78,7 @@ func (snap *Snapshot) Disputed() bool {
 
 // AcceptedMember returns the serving voter whose data the user has accepted, or nil.
 func (snap *Snapshot) AcceptedMember() *Member {
-	if snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataEnded {
+	if snap.Data.Record.AcceptedData.State == v1alpha1.AcceptedDataEnded {
 		return nil
 	}
 	uid, deadline, expires := strings.Cut(snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf], facts.UntilSeparator)

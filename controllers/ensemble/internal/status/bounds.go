@@ -78,7 +78,7 @@ func boundedComparison(c v1alpha1.ComparisonStatus) v1alpha1.ComparisonStatus {
 
 // boundedAcceptedData drops an unknown phase, and duplicate Pods.
 func boundedAcceptedData(a v1alpha1.AcceptedDataStatus) v1alpha1.AcceptedDataStatus {
-	if a.Phase != v1alpha1.AcceptedDataRepairing && a.Phase != v1alpha1.AcceptedDataApplied && a.Phase != v1alpha1.AcceptedDataEnded {
+	if a.State != v1alpha1.AcceptedDataRepairing && a.State != v1alpha1.AcceptedDataApplied && a.State != v1alpha1.AcceptedDataEnded {
 		return v1alpha1.AcceptedDataStatus{}
 	}
 	var pods []string

@@ -150,7 +150,7 @@ func acceptInstructions(snap *state.Snapshot) string {
 	if result := snap.Data.Result; result != nil {
 		candidates = labelled("; no compared znode is missing on ", strings.Join(result.Complete, ", "))
 	}
-	if snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataEnded {
+	if snap.Data.Record.AcceptedData.State == v1alpha1.AcceptedDataEnded {
 		candidates = "; the earlier choice has ended, so to repeat it append ,until= and an RFC 3339 time" + candidates
 	}
 	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with %[4]s. "+
@@ -189,7 +189,7 @@ func comparisonFailedMessage(snap *state.Snapshot, _ plan.Decision) string {
 // dataWarnings reports unprotected members, defects that no repair can fix, and an override that is in effect.
 func dataWarnings(snap *state.Snapshot) []string {
 	e, warnings := snap.Ensemble, replayWarnings(snap)
-	if m := snap.AcceptedMember(); m != nil && snap.Data.Record.AcceptedData.Phase == v1alpha1.AcceptedDataRepairing {
+	if m := snap.AcceptedMember(); m != nil && snap.Data.Record.AcceptedData.State == v1alpha1.AcceptedDataRepairing {
 		warnings = append(warnings, fmt.Sprintf("The data of %s replaces that of any member that differs. Fix: When the ensemble is Ready, run: kubectl annotate zke %s -n %s %s-",
 			m.LivePod.Name, e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf))
 	}
