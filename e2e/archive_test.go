@@ -178,7 +178,7 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 	It("restores a new ensemble to an exact zxid after an invalid target is corrected", Label("point-in-time"), func(ctx SpecContext) {
 		chosen = max(chosen, 1)
 		at := zk.zxidOf(ctx, chosen)
-		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(s3.bucket, zk, at+1<<40))
+		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(s3.bucket, zk, at+1<<40), AdmittingProbeOf(zk))
 		s3.createSecrets(ctx, next)
 		must(next.Create(ctx))
 		next.awaitNotRestored(ctx, "cannot be restored to")

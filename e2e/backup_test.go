@@ -15,12 +15,25 @@ import (
 	"filippo.io/age"
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
 // FromBackup bootstraps an ensemble from a backup file.
 func FromBackup(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Bootstrap.From = v1alpha1.BootstrapBackup }
+
+// AdmittingProbeOf admits the clients in the namespace of another ensemble, in addition to those in its own.
+func AdmittingProbeOf(other *Ensemble) Change {
+	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Network.Clients = []networkingv1.NetworkPolicyPeer{
+			{PodSelector: &metav1.LabelSelector{}},
+			{NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: other.Namespace}}},
+		}
+	}
+}
 
 var _ = Describe("A backup", Ordered, func() {
 	zk := Running("saved", LogVolume())
@@ -39,7 +52,7 @@ var _ = Describe("A backup", Ordered, func() {
 		Expect(zk.Since(from).LeaderChanges).To(BeZero())
 		zk.expectWritesWentOn(from)
 
-		next := Unwatched(NewNamespace(ctx, "next"), "next", LogVolume(), FromBackup)
+		next := Unwatched(NewNamespace(ctx, "next"), "next", LogVolume(), FromBackup, AdmittingProbeOf(zk))
 		must(next.Create(ctx))
 		next.plugin(ctx, folder, "", "restore", next.Name, "--filename", file, "--to", at)
 		next.AwaitReady(ctx)
@@ -94,7 +107,7 @@ var _ = Describe("A backup", Ordered, func() {
 		output := zk.plugin(ctx, folder, "", "backup", zk.Name, "--member", zk.Member(survivor), "--output", file)
 		Expect(output).To(MatchRegexp(`It\s+may\s+lack\s+acknowledged\s+writes`))
 
-		next := Unwatched(NewNamespace(ctx, "recovered"), zk.Name, FromBackup)
+		next := Unwatched(NewNamespace(ctx, "recovered"), zk.Name, FromBackup, AdmittingProbeOf(zk))
 		must(next.Create(ctx))
 		next.plugin(ctx, folder, "", "restore", next.Name, "--filename", file)
 		next.AwaitReady(ctx)

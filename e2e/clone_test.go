@@ -62,7 +62,7 @@ var _ = Describe("Volumes that are cloned into another namespace", Ordered, func
 		zk.Retire(ctx)
 		zk.awaitNoNamespace(ctx)
 		must(cluster.createNamespaceOf(ctx, zk.Namespace))
-		restored := Unwatched(zk.Namespace, zk.Name, LogVolume())
+		restored := Unwatched(zk.Namespace, zk.Name, LogVolume(), AdmittingProbeOf(clone))
 		saved.restore(ctx, restored)
 		must(restored.Create(ctx))
 		restored.AwaitReady(ctx)
