@@ -39,7 +39,7 @@ var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
 			Expect(attempt.Refused).To(Equal(strings.Contains(attempt.What, "key")), "before, %s: %s", attempt.What, attempt.Answer)
 		}
 		Expect(zk.rogueCopies(ctx)).To(BeTrue(), "an unlisted server receives the data without TLS")
-		planned := zk.plan(ctx, pluginFolder(), defaultQuorumTLS).members("RestartMember")
+		planned := zk.plan(ctx, pluginFolder(), QuorumTLS(v1alpha1.QuorumTLSRequired)).members("RestartMember")
 		from := time.Now()
 		zk.enableQuorumTLS(ctx)
 		zk.expectRolls(from, 3)
