@@ -166,10 +166,12 @@ kill -9 $!`
 	return strings.Contains(output, "broadcast")
 }
 
-// enableQuorumTLS returns to the default, and waits for TLS.
+// enableQuorumTLS returns to the default if TLS is disabled, and waits for TLS. It keeps a user's key, whose removal would start a rotation.
 func (e *Ensemble) enableQuorumTLS(ctx context.Context) {
 	GinkgoHelper()
-	must(e.Change(ctx, defaultQuorumTLS))
+	if got(e.Get(ctx)).Spec.TLS.QuorumMode() == v1alpha1.QuorumTLSDisabled {
+		must(e.Change(ctx, defaultQuorumTLS))
+	}
 	e.awaitTLSStage(ctx, "Only")
 }
 
