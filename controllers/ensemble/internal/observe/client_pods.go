@@ -79,7 +79,7 @@ func splitByRange(clients map[netip.Addr]seenClient, from ...origin) (inside, ou
 func (ob *Observer) identifyClients(ctx context.Context, snap *state.Snapshot, clients map[netip.Addr]seenClient, again bool) error {
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()
-	if added := clientsFrom(clients, unchecked); len(added) > 0 || again && len(clientsFrom(clients, notLocal, plainAddress)) > 0 {
+	if added := clientsFrom(clients, unchecked); len(added) > 0 || (again && len(clientsFrom(clients, notLocal, plainAddress)) > 0) {
 		if _, err := ob.matchPods(ctx, snap, clients, client.InNamespace(snap.Ensemble.Namespace)); err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func (ob *Observer) searchWatchedNamespaces(ctx context.Context, snap *state.Sna
 	for _, namespace := range ob.Watched {
 		if namespace != snap.Ensemble.Namespace && len(clientsFrom(clients, notLocal)) > 0 {
 			_, err := ob.matchPods(ctx, snap, clients, client.InNamespace(namespace))
-			failed = failed || err != nil && !apierrors.IsForbidden(err)
+			failed = failed || (err != nil && !apierrors.IsForbidden(err))
 		}
 	}
 	if failed {

@@ -62,7 +62,7 @@ func (ob *Observer) observeClientPorts(ctx context.Context, snap *state.Snapshot
 		policy = nil
 	}
 	isNew := policy == nil && snap.VoterSet == nil
-	if isNew && wasClosed(snap) || !isNew && !workload.StillOpen(policy, snap.VoterSet) {
+	if (isNew && wasClosed(snap)) || (!isNew && !workload.StillOpen(policy, snap.VoterSet)) {
 		ob.clientWatches.Delete(e.UID)
 		return nil
 	}
