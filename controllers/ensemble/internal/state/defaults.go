@@ -10,6 +10,9 @@ import (
 // VolumeNeeds returns what the volumes of the ensemble need. The StatefulSet records that. If it was deleted,
 // the Pods, the formation record or retained PVCs do. An ensemble without any of these is new.
 func (snap *Snapshot) VolumeNeeds() workload.VolumeNeeds {
+	if snap.VoterSet != nil {
+		return workload.VolumeNeedsOf(snap.Ensemble, snap.VoterSet)
+	}
 	var pods []metav1.Object
 	for i := range snap.Members {
 		if pod := snap.Members[i].LivePod; pod != nil {
@@ -21,8 +24,6 @@ func (snap *Snapshot) VolumeNeeds() workload.VolumeNeeds {
 		pvcs = append(pvcs, c)
 	}
 	switch {
-	case snap.VoterSet != nil:
-		return workload.VolumeNeedsOf(snap.Ensemble, snap.VoterSet)
 	case pods != nil:
 		return workload.VolumeNeedsOf(snap.Ensemble, pods...)
 	case snap.FormationRecord != nil:
