@@ -30,7 +30,7 @@ final class BoundedResponses extends ResponseCache {
     private synchronized void addLarge(String path, int size) {
         Integer earlier = sizes.remove(path);
         bytes += size - (earlier == null ? 0 : earlier);
-        for (Iterator<Map.Entry<String, Integer>> all = sizes.entrySet().iterator(); bytes > HeapBudget.RESPONSES && all.hasNext(); all.remove()) {
+        for (Iterator<Map.Entry<String, Integer>> all = sizes.entrySet().iterator(); bytes > HeapBudget.responses() && all.hasNext(); all.remove()) {
             Map.Entry<String, Integer> oldest = all.next();
             get(oldest.getKey(), OUTDATED);
             bytes -= oldest.getValue();

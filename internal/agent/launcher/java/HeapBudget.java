@@ -16,13 +16,6 @@ import org.apache.zookeeper.txn.Txn;
 /** The shares of the heap for data that ZooKeeper limits only by count, or not at all. See docs/design/heap.md. */
 final class HeapBudget {
     static final long HEAP = Runtime.getRuntime().maxMemory();
-    /** Large requests in progress, on all servers together. The leader keeps three copies, and a multi grows much more. */
-    static final long REQUESTS = HEAP / 64;
-    static final long SLOW_REQUESTS = HEAP / 8;
-    static final long HISTORY = HEAP / 32;
-    static final long LOCAL_BACKLOG = HEAP / 32;
-    static final long LEARNER_BACKLOG = HEAP / 8;
-    static final long RESPONSES = HEAP / 32;
 
     /** The limits by count are enough for requests and responses up to this size. */
     static final int LARGE = 16 << 10;
@@ -30,7 +23,44 @@ final class HeapBudget {
     static final int OBJECT = 48;
     static final int TRANSACTION = 8 * OBJECT;
 
+    private static volatile long data;
+
     private HeapBudget() {}
+
+    /** Records the estimated heap of the server's tree. */
+    static void setData(long bytes) {
+        data = bytes;
+    }
+
+    /** Returns the heap that the data leaves, of which each queue and cache gets a share. It costs one volatile read. */
+    static long spare() {
+        return Math.max(HEAP - data, HEAP / 8);
+    }
+
+    /** Large requests in progress, on all servers together. The leader keeps three copies, and a multi grows much more. */
+    static long requests() {
+        return spare() / 64;
+    }
+
+    static long slowRequests() {
+        return spare() / 8;
+    }
+
+    static long history() {
+        return spare() / 32;
+    }
+
+    static long localBacklog() {
+        return spare() / 32;
+    }
+
+    static long learnerBacklog() {
+        return spare() / 8;
+    }
+
+    static long responses() {
+        return spare() / 32;
+    }
 
     /** Estimates the heap that a transaction uses, with its request and header. */
     static long costOf(Record txn) {

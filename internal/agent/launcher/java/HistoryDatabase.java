@@ -56,7 +56,7 @@ class HistoryDatabase extends ZKDatabase {
         while (entries.size() > committedLog.size()) {
             bytes -= entries.remove().bytes;
         }
-        while (entries.size() > 1 && bytes > HeapBudget.HISTORY) {
+        while (entries.size() > 1 && bytes > HeapBudget.history()) {
             bytes -= entries.remove().bytes;
             committedLog.remove();
             minCommittedLog = entries.element().zxid;

@@ -42,7 +42,7 @@ final class LargeRequests {
     private final Deque<Ticket> waiting = new ArrayDeque<>();
     private final List<Ticket> receiving = new ArrayList<>();
     private volatile ZooKeeperServer server;
-    private volatile long limit = HeapBudget.REQUESTS;
+    private volatile int members = 1;
 
     LargeRequests(QuorumPeer peer) {
         this.peer = peer;
@@ -66,7 +66,7 @@ final class LargeRequests {
             next.setLargeRequestMaxBytes(Integer.MAX_VALUE);
         }
         if (peer.getQuorumVerifier() != null) {
-            limit = HeapBudget.REQUESTS / Math.max(1, peer.getView().size());
+            members = Math.max(1, peer.getView().size());
         }
         server = next;
     }
@@ -111,7 +111,7 @@ final class LargeRequests {
                 slow += other.size;
             }
         }
-        if (active >= limit || slow >= HeapBudget.SLOW_REQUESTS) {
+        if (active >= HeapBudget.requests() / members || slow >= HeapBudget.slowRequests()) {
             return false;
         }
         ticket.admittedAt = now;

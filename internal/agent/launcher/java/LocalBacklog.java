@@ -58,7 +58,7 @@ final class LocalBacklog {
 
     /** Fails after syncLimit without progress. All added transactions must have been queued for the log. */
     void awaitRoom() throws IOException {
-        while (!batches.isEmpty() && (bytes > HeapBudget.LOCAL_BACKLOG || isApplied(batches.element().lastZxid))) {
+        while (!batches.isEmpty() && (bytes > HeapBudget.localBacklog() || isApplied(batches.element().lastZxid))) {
             await(batches.element().lastZxid);
             bytes -= batches.remove().bytes;
         }

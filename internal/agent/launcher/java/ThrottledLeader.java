@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 /** A leader that bounds the packets that wait for a slow learner: it first delays proposals, and then disconnects the learner. */
 final class ThrottledLeader extends LauncherLeader {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledLeader.class);
-    private static final long THROTTLE_AT = HeapBudget.LEARNER_BACKLOG / 2;
     private static final long FIRST_GRACE_MILLIS = 4000;
     private static final long GRACE_RESET_NANOS = TimeUnit.MINUTES.toNanos(15);
 
@@ -93,13 +92,14 @@ final class ThrottledLeader extends LauncherLeader {
         if (System.nanoTime() - disconnectedAt > GRACE_RESET_NANOS) {
             graceMillis = FIRST_GRACE_MILLIS;
         }
-        long delay = Math.min(TimeUnit.MILLISECONDS.toMicros(graceMillis) * unchecked / THROTTLE_AT, TimeUnit.MILLISECONDS.toMicros(syncTimeout() / 2));
+        long throttleAt = HeapBudget.learnerBacklog() / 2;
+        long delay = Math.min(TimeUnit.MILLISECONDS.toMicros(graceMillis) * unchecked / throttleAt, TimeUnit.MILLISECONDS.toMicros(syncTimeout() / 2));
         long deadline = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(delay);
-        while (queuedBytes() > THROTTLE_AT && System.nanoTime() - deadline < 0) {
+        while (queuedBytes() > throttleAt && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         for (LearnerHandler learner : getLearners()) {
-            if (handlers.queuedBytes(learner) > HeapBudget.LEARNER_BACKLOG && othersHaveQuorum() && disconnected.add(learner)) {
+            if (handlers.queuedBytes(learner) > HeapBudget.learnerBacklog() && othersHaveQuorum() && disconnected.add(learner)) {
                 disconnect(learner);
             }
         }
@@ -114,7 +114,7 @@ final class ThrottledLeader extends LauncherLeader {
     private boolean othersHaveQuorum() {
         Set<Long> voters = new HashSet<>(Collections.singleton(ownId));
         for (LearnerHandler follower : getForwardingFollowers()) {
-            if (follower.synced() && !disconnected.contains(follower) && handlers.queuedBytes(follower) <= HeapBudget.LEARNER_BACKLOG) {
+            if (follower.synced() && !disconnected.contains(follower) && handlers.queuedBytes(follower) <= HeapBudget.learnerBacklog()) {
                 voters.add(handlers.id(follower));
             }
         }
