@@ -21,6 +21,12 @@ type TreeUsage struct {
 	TransactionBytes int64 `json:"transactionBytes,omitempty"`
 	// HeapBytes is the size of the whole heap.
 	HeapBytes int64 `json:"heapBytes,omitempty"`
+	// Data estimates the heap of the znodes and their ACLs. Its path is the subtree that uses the most.
+	Data Largest `json:"data"`
+	// DataLimit is the value of Data above which the ensemble refuses growth. It is 0 on an observer.
+	DataLimit int64 `json:"dataLimit,omitempty"`
+	// Refusing is true above that limit, and for a minute after the leader has refused a request that still would not fit.
+	Refusing bool `json:"refusing,omitempty"`
 	// MaxBuffer is the server's jute.maxbuffer.
 	MaxBuffer int64 `json:"maxBuffer"`
 	// ChildList is in bytes of a response to getChildren.
@@ -38,6 +44,6 @@ type Largest struct {
 
 func (u *TreeUsage) sanitize() {
 	if u != nil {
-		u.ChildList.Path, u.Counter.Path = Plain(u.ChildList.Path), Plain(u.Counter.Path)
+		u.Data.Path, u.ChildList.Path, u.Counter.Path = Plain(u.Data.Path), Plain(u.ChildList.Path), Plain(u.Counter.Path)
 	}
 }

@@ -2,7 +2,6 @@ package dev.zkensemble.launcher;
 
 import java.io.IOException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
-import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** A leader that omits the snapshot after its election if its files already contain its tree. */
 final class FastLeaderServer extends LeaderServer {
@@ -10,7 +9,7 @@ final class FastLeaderServer extends LeaderServer {
     /** A server that leads right after its start keeps the snapshot, which replaces restored or migrated files. */
     private final boolean hasServed;
 
-    FastLeaderServer(FileTxnSnapLog files, QuorumPeer peer, TrackedDatabase database, boolean hasServed) throws IOException {
+    FastLeaderServer(FileTxnSnapLog files, ProtectedPeer peer, TrackedDatabase database, boolean hasServed) throws IOException {
         super(files, peer, database);
         this.database = database;
         this.hasServed = hasServed;

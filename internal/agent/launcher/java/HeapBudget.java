@@ -1,6 +1,7 @@
 package dev.zkensemble.launcher;
 
 import java.util.List;
+import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.txn.CloseSessionTxn;
@@ -35,6 +36,12 @@ final class HeapBudget {
     /** Returns the heap that the data leaves, of which each queue and cache gets a share. It costs one volatile read. */
     static long spare() {
         return Math.max(HEAP - data, HEAP / 8);
+    }
+
+    /** Returns the heap that the data may use. The rest is for the server itself, its queues, and the copies of a large request. */
+    static long dataLimit() {
+        long usable = Math.max(0, HEAP - (12 << 20));
+        return usable - Math.max(usable / 8, Math.min(8L * BinaryInputArchive.maxBuffer, usable / 3));
     }
 
     /** Large requests in progress, on all servers together. The leader keeps three copies, and a multi grows much more. */

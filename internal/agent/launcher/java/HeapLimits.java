@@ -16,6 +16,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** Applies {@link HeapBudget} to a peer's connections and roles. */
 final class HeapLimits {
+    final VoterLimits voters;
     private final QuorumPeer peer;
     private final LargeRequests requests;
     private final ThrottledLeader.Handlers handlers;
@@ -25,6 +26,7 @@ final class HeapLimits {
     /** The self-test calls this too, so it looks up all private fields. */
     HeapLimits(QuorumPeer peer) {
         this.peer = peer;
+        voters = new VoterLimits(peer);
         requests = new LargeRequests(peer);
         try {
             handlers = new ThrottledLeader.Handlers();
@@ -54,12 +56,12 @@ final class HeapLimits {
 
     Leader leader(LeaderZooKeeperServer server, ProtectedDatabase database) throws IOException {
         backlog = new LocalBacklog(peer, database, true);
-        return new ThrottledLeader(peer, server, backlog, handlers);
+        return new ThrottledLeader(peer, server, backlog, handlers, voters);
     }
 
     Follower follower(ProtectedDatabase database, LongConsumer proposals) throws IOException {
         backlog = new LocalBacklog(peer, database, true);
-        return LauncherLearners.follower(peer, database, backlog::received, proposals);
+        return LauncherLearners.follower(peer, database, backlog::received, proposals, voters::pairs, voters::fromLeader);
     }
 
     Observer observer(ProtectedDatabase database) throws IOException {
@@ -71,6 +73,7 @@ final class HeapLimits {
     void setServer(ZooKeeperServer server) throws IllegalAccessException {
         requests.setServer(server);
         if (server != null) {
+            voters.setOwnId(server.getServerId());
             for (Field cache : caches) {
                 cache.set(server, new BoundedResponses(((ResponseCache) cache.get(server)).getCacheSize(), cache.getName()));
             }

@@ -7,8 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.server.DataNode;
-import org.apache.zookeeper.server.DataTree;
-import org.apache.zookeeper.server.NodeHashMap;
 
 /** The largest child list and the highest sequence counter of a tree. */
 final class LargestParents {
@@ -20,9 +18,9 @@ final class LargestParents {
     final Largest counter = new Largest();
 
     /** Returns the values of a tree that may change meanwhile, or null if proceed becomes false. */
-    LargestParents rescan(DataTree tree, BooleanSupplier proceed) throws ReflectiveOperationException {
+    LargestParents rescan(MeasuredTree tree, BooleanSupplier proceed) {
         LargestParents next = new LargestParents();
-        for (Map.Entry<String, DataNode> entry : ((NodeHashMap) Internals.field(DataTree.class, "nodes").get(tree)).entrySet()) {
+        for (Map.Entry<String, DataNode> entry : tree.znodes()) {
             if (!proceed.getAsBoolean()) {
                 return null;
             }
@@ -66,10 +64,14 @@ final class LargestParents {
         }
 
         String json() throws IOException {
-            String shown = path.length() > MAX_PATH ? path.substring(0, MAX_PATH) + "..." : path;
-            StringWriter field = new StringWriter();
-            Json.field(field, "path", shown.isEmpty() ? "/" : shown);
-            return "{\"value\":" + value + "," + field + "}";
+            return LargestParents.json(value, path.isEmpty() ? "/" : path);
         }
+    }
+
+    /** Returns an agentapi.Largest. */
+    static String json(long value, String path) throws IOException {
+        StringWriter field = new StringWriter();
+        Json.field(field, "path", path.length() > MAX_PATH ? path.substring(0, MAX_PATH) + "..." : path);
+        return "{\"value\":" + value + "," + field + "}";
     }
 }

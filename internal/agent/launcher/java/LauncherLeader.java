@@ -19,6 +19,11 @@ public class LauncherLeader extends Leader {
         super(peer, server);
     }
 
+    /** ZooKeeper's own pings are empty, and its learners ignore the content. The learner must have answered one before. */
+    protected static void ping(LearnerHandler learner, byte[] content) {
+        learner.queuePacket(new QuorumPacket(PING, -1, content, null));
+    }
+
     /** Is called for each connecting learner, before the leader chooses how to synchronize it. */
     @Override
     public void waitForEpochAck(long id, StateSummary state) throws IOException, InterruptedException {

@@ -1,7 +1,11 @@
 package org.apache.zookeeper.server.quorum;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -23,12 +27,23 @@ public final class LauncherLearners {
         return authorized;
     }
 
-    /** Unlike the listener, proposals also gets the zxids that arrive during the synchronization. */
-    public static Follower follower(QuorumPeer peer, ZKDatabase database, Listener listener, LongConsumer proposals) throws IOException {
+    /**
+     * Unlike the listener, proposals also gets the zxids that arrive during the synchronization. The follower adds toLeader to
+     * the sessions with which it answers a ping, and fromLeader gets the content of each ping that has any.
+     */
+    public static Follower follower(QuorumPeer peer, ZKDatabase database, Listener listener, LongConsumer proposals,
+            Supplier<Map<Long, Integer>> toLeader, Consumer<byte[]> fromLeader) throws IOException {
         FollowerZooKeeperServer server = new FollowerZooKeeperServer(peer.getTxnFactory(), peer, database) {
             @Override
             public boolean authWriteRequest(Request request) {
                 return finishUnless(super.authWriteRequest(request), this, request);
+            }
+
+            @Override
+            protected Map<Long, Integer> getTouchSnapshot() {
+                Map<Long, Integer> sessions = new HashMap<>(super.getTouchSnapshot());
+                sessions.putAll(toLeader.get());
+                return sessions;
             }
         };
         return new Follower(peer, server) {
@@ -42,6 +57,9 @@ public final class LauncherLearners {
 
             @Override
             protected void processPacket(QuorumPacket packet) throws Exception {
+                if (packet.getType() == Leader.PING && packet.getData() != null) {
+                    fromLeader.accept(packet.getData());
+                }
                 super.processPacket(packet);
                 listener.received(packet, packet.getType() == Leader.PROPOSAL, packet.getType() == Leader.COMMIT);
             }

@@ -6,12 +6,20 @@ import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.LauncherLearners;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
-import org.apache.zookeeper.server.quorum.QuorumPeer;
 
-/** A leader's server whose count of large requests is right, as {@link LargeRequests} needs. */
+/** A leader's server whose count of large requests is right, as {@link LargeRequests} needs, and which has a {@link GrowthLimit}. */
 class LeaderServer extends LeaderZooKeeperServer {
-    LeaderServer(FileTxnSnapLog files, QuorumPeer peer, ZKDatabase database) throws IOException {
+    private final VoterLimits limits;
+
+    LeaderServer(FileTxnSnapLog files, ProtectedPeer peer, ZKDatabase database) throws IOException {
         super(files, peer, database);
+        limits = peer.limits();
+    }
+
+    @Override
+    protected void setupRequestProcessors() {
+        super.setupRequestProcessors();
+        GrowthLimit.install(this, limits);
     }
 
     @Override

@@ -25,14 +25,14 @@ final class Linkage {
     private static final String SERVER = "org.apache.zookeeper.server.";
     /** Classes of ZooKeeper, each with the overridden methods that it must call. A new overload would bypass the launcher. */
     private static final String[][] CALLERS = {
-        {"DataTree", "createNode", "deleteNode", "setACL"},
+        {"DataTree", "createNode", "deleteNode", "setData", "setACL"},
         {"SyncRequestProcessor", "append", "commit", "rollLog", "getTxnCount", "getTxnSize"},
-        {"ZooKeeperServer", "processTxn", "addCommittedProposal", "fastForwardDataBase"},
+        {"ZooKeeperServer", "processTxn", "addCommittedProposal", "fastForwardDataBase", "setupRequestProcessors"},
         {"persistence.FileSnap", "serializeZxidDigest", "deserializeZxidDigest"},
         {"persistence.FileTxnSnapLog", "serialize"},
         {"quorum.Leader", "loadData", "setAcceptedEpoch", "setCurrentEpoch", "setZabState"},
-        {"quorum.Learner", "readPacket", "deserializeSnapshot", "truncateLog", "setSyncMode", "setAcceptedEpoch", "setCurrentEpoch", "getLastLoggedZxid"},
-        {"quorum.LearnerHandler", "isTxnLogSyncEnabled", "waitForEpochAck", "processAck"},
+        {"quorum.Learner", "readPacket", "deserializeSnapshot", "truncateLog", "setSyncMode", "setAcceptedEpoch", "setCurrentEpoch", "getLastLoggedZxid", "getTouchSnapshot"},
+        {"quorum.LearnerHandler", "isTxnLogSyncEnabled", "waitForEpochAck", "processAck", "touch"},
         {"quorum.ProposalRequestProcessor", "propose"},
         {"quorum.QuorumPeer", "makeLeader", "makeFollower", "makeObserver", "setLeader", "setFollower", "setObserver", "loadDataBase"},
         {"quorum.QuorumPeerMain", "getQuorumPeer", "setZKDatabase", "setCnxnFactory", "setSecureCnxnFactory"},

@@ -58,6 +58,10 @@ final class ProtectedPeer extends QuorumPeer {
         super.setSecureCnxnFactory(heap.limit(factory));
     }
 
+    VoterLimits limits() {
+        return heap.voters;
+    }
+
     /** Returns the heap that requests and transactions use outside the tree. */
     long transactionBytes() {
         return database.historyBytes() + heap.queuedBytes();

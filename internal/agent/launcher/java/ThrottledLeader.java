@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.net.Socket;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,8 @@ final class ThrottledLeader extends LauncherLeader {
     private final long ownId;
     private final LocalBacklog backlog;
     private final Handlers handlers;
+    private final VoterLimits limits;
+    private final Map<LearnerHandler, Map<Long, Integer>> sentLimits = Collections.synchronizedMap(new WeakHashMap<>());
     private final Set<LearnerHandler> disconnected = Collections.newSetFromMap(new WeakHashMap<>());
     /** The bytes that were proposed since the queues were checked. */
     private long unchecked;
@@ -59,12 +62,29 @@ final class ThrottledLeader extends LauncherLeader {
     private long graceMillis = FIRST_GRACE_MILLIS;
     private long disconnectedAt = System.nanoTime();
 
-    ThrottledLeader(QuorumPeer peer, LeaderZooKeeperServer server, LocalBacklog backlog, Handlers handlers) throws IOException {
+    ThrottledLeader(QuorumPeer peer, LeaderZooKeeperServer server, LocalBacklog backlog, Handlers handlers, VoterLimits limits) throws IOException {
         super(peer, server);
         this.peer = peer;
         this.ownId = server.getServerId();
         this.backlog = backlog;
         this.handlers = handlers;
+        this.limits = limits;
+    }
+
+    /** Runs in the thread of the follower's connection. Each follower learns all limits, because it may become the leader. */
+    @Override
+    public void touch(long session, int timeout) {
+        if (!VoterLimits.isLimit(session)) {
+            super.touch(session, timeout);
+            return;
+        }
+        LearnerHandler follower = (LearnerHandler) Thread.currentThread();
+        if (limits.fromFollower(handlers.id(follower), session, timeout)) {
+            Map<Long, Integer> known = limits.pairs();
+            if (!known.equals(sentLimits.put(follower, known))) {
+                ping(follower, VoterLimits.encode(known));
+            }
+        }
     }
 
     /** Runs in the one thread that prepares requests. An exception ends the leadership. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.jute.BinaryInputArchive;
-import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** Reports agentapi.TreeUsage. It only reads, in its own thread, so it adds no code to the processing of requests. */
@@ -13,9 +12,13 @@ final class UsageMonitor implements Runnable {
     /** The pause after a scan of the tree is this multiple of its CPU time. */
     private static final long PAUSE_FACTOR = 200;
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** The same as agentapi.NearLimit. */
+    private static final double NEAR_LIMIT = 0.7;
 
     private final QuorumPeer peer;
     private LargestParents parents = new LargestParents();
+    private String subtree = "";
+    private long bytesAtSubtree;
     private String reported = "";
     private long pauseNanos = INTERVAL_NANOS;
     private long scannedZxid = -1;
@@ -49,10 +52,20 @@ final class UsageMonitor implements Runnable {
         if (!server.serves()) {
             return;
         }
-        DataTree tree = server.tree();
+        MeasuredTree tree = (MeasuredTree) server.tree();
         long zxid = tree.lastProcessedZxid;
-        if (zxid != scannedZxid && System.nanoTime() - nextScan >= 0) {
-            long start = cpuNanos();
+        long bytes = tree.heapBytes();
+        VoterLimits limits = ((ProtectedPeer) peer).limits();
+        long limit = peer.getLearnerType() == QuorumPeer.LearnerType.PARTICIPANT ? limits.smallest().dataBytes : 0;
+        long start = cpuNanos();
+        boolean scanIsDue = zxid != scannedZxid && System.nanoTime() - nextScan >= 0;
+        if (limit == 0 || bytes < NEAR_LIMIT * limit) {
+            subtree = "";
+        } else if (scanIsDue || subtree.isEmpty() || Math.abs(bytes - bytesAtSubtree) > limit / 16) {
+            subtree = LargestSubtree.find(tree, subtree, server::serves);
+            bytesAtSubtree = bytes;
+        }
+        if (scanIsDue) {
             // A server that stops serving may load another tree, and needs the memory of this one.
             LargestParents scanned = parents.rescan(tree, server::serves);
             if (scanned == null) {
@@ -70,6 +83,7 @@ final class UsageMonitor implements Runnable {
                 + ",\"connections\":" + server.connections().size() + ",\"maxBuffer\":" + BinaryInputArchive.maxBuffer
                 + ",\"watches\":" + watches.count + ",\"watchBytes\":" + watches.bytes
                 + ",\"heapBytes\":" + HeapBudget.HEAP + ",\"transactionBytes\":" + (((ProtectedPeer) peer).transactionBytes() >> 20 << 20)
+                + ",\"data\":" + LargestParents.json(bytes, subtree) + ",\"dataLimit\":" + limit + ",\"refusing\":" + (bytes + limits.refusedBytes() > limit && limit > 0)
                 + ",\"childList\":" + parents.childList.json() + ",\"counter\":" + parents.counter.json() + "}");
     }
 

@@ -1,0 +1,200 @@
+package dev.zkensemble.launcher;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.server.LauncherAccess;
+import org.apache.zookeeper.server.PrepRequestProcessor;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.RequestProcessor;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import org.apache.zookeeper.txn.ErrorTxn;
+import org.apache.zookeeper.txn.MultiTxn;
+import org.apache.zookeeper.txn.Txn;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns a transaction into an error if a voter could not hold its data, or could not read the end of its session.
+ * It runs in the leader's one thread that prepares requests, before the proposal. See docs/design/full.md.
+ */
+final class GrowthLimit implements RequestProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(GrowthLimit.class);
+    /** Every client knows this code, none retries it, and ZooKeeper itself never sends it. */
+    private static final Code REFUSED = Code.APIERROR;
+    /** The largest growth that can use a reserve. */
+    private static final long SMALL = 8 << 10;
+    /** The reserves are the limit divided by these. The operator writes as the superuser. */
+    private static final int LOCK_RESERVE = 64;
+    private static final int SUPERUSER_RESERVE = 512;
+    /** The header, the length of the list and the digest of the transaction that closes a session. */
+    private static final long CLOSE_OVERHEAD = 48;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The private fields through which it is inserted. */
+    static final class Fields {
+        private final Field preparer = Internals.field(LeaderZooKeeperServer.class, "prepRequestProcessor");
+        private final Field next = Internals.field(PrepRequestProcessor.class, "nextProcessor");
+
+        Fields() throws NoSuchFieldException {}
+    }
+
+    private final ZooKeeperServer server;
+    private final VoterLimits limits;
+    private final RequestProcessor next;
+
+    /** The accepted transactions that the tree has not applied, and three summaries of them. */
+    private final Deque<Growth> pending = new ArrayDeque<>();
+    private final Map<String, Growth> lastWrites = new HashMap<>();
+    private final Map<Long, Long> pendingCloseBytes = new HashMap<>();
+    private long pendingBytes;
+
+    /** What the superuser has added since the data last had room. */
+    private long superuserBytes;
+    private long nextLog = System.nanoTime();
+
+    private GrowthLimit(ZooKeeperServer server, VoterLimits limits, RequestProcessor next) {
+        this.server = server;
+        this.limits = limits;
+        this.next = next;
+    }
+
+    /** Must be called before the server gets its first request. */
+    static void install(LeaderZooKeeperServer server, VoterLimits limits) {
+        try {
+            Fields fields = new Fields();
+            Object preparer = fields.preparer.get(server);
+            fields.next.set(preparer, new GrowthLimit(server, limits, (RequestProcessor) fields.next.get(preparer)));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void processRequest(Request request) throws RequestProcessorException {
+        if (request.getHdr() != null && request.type != OpCode.reconfig) {
+            try {
+                check(request, (MeasuredTree) server.getZKDatabase().getDataTree());
+            } catch (IOException e) {
+                throw new RequestProcessorException("Cannot decode a prepared multi", e);
+            }
+        }
+        next.processRequest(request);
+    }
+
+    @Override
+    public void shutdown() {
+        next.shutdown();
+    }
+
+    private void check(Request request, MeasuredTree tree) throws IOException {
+        while (!pending.isEmpty() && pending.element().zxid <= tree.lastProcessedZxid) {
+            count(pending.remove(), -1);
+        }
+        Growth growth = new Growth(tree, lastWrites, request.getHdr(), request.getTxn());
+        if (sessionCanClose(growth, tree) && fits(growth, tree, request)) {
+            pending.add(growth);
+            count(growth, 1);
+        } else {
+            refuse(request, growth.firstGrowing);
+        }
+    }
+
+    /** Adds a pending transaction if the sign is 1, and removes it if it is -1. */
+    private void count(Growth growth, int sign) {
+        pendingBytes += sign * growth.heapBytes();
+        if (growth.closeRecordBytes > 0) {
+            pendingCloseBytes.merge(growth.session, sign * growth.closeRecordBytes, (sum, change) -> sum + change == 0 ? null : sum + change);
+        }
+        for (String path : growth.values.keySet()) {
+            if (sign > 0) {
+                lastWrites.put(path, growth);
+            } else {
+                lastWrites.remove(path, growth);
+            }
+        }
+    }
+
+    private boolean sessionCanClose(Growth growth, MeasuredTree tree) {
+        if (growth.closeRecordBytes == 0) {
+            return true;
+        }
+        long limit = limits.smallest().recordBytes;
+        long stored = tree.ephemerals().recordBytes(growth.session) + pendingCloseBytes.getOrDefault(growth.session, 0L);
+        if (CLOSE_OVERHEAD + stored + growth.closeRecordBytes <= limit) {
+            return true;
+        }
+        warn("Refusing an ephemeral znode, because the paths of session 0x{} would exceed the record limit of {} bytes."
+                + " Use more sessions, or raise jute.maxbuffer.extrasize", Long.toHexString(growth.session), limit);
+        return false;
+    }
+
+    private boolean fits(Growth growth, MeasuredTree tree, Request request) {
+        if (growth.bytes <= 0) {
+            return true;
+        }
+        long limit = limits.smallest().dataBytes;
+        long added = pendingBytes + growth.heapBytes();
+        if (tree.heapBytes() + added <= limit) {
+            superuserBytes = 0;
+            return true;
+        }
+        if (growth.bytes <= SMALL && (fitsAsLock(growth, tree, limit) || takeSuperuserReserve(growth, request, limit))) {
+            return true;
+        }
+        limits.refused(growth.heapBytes());
+        warn("Refusing requests that grow the data, because it needs {} MiB of heap, and the smallest voter allows {} MiB."
+                + " Delete znodes, or raise the memory", tree.heapBytes() + added >> 20, limit >> 20);
+        return false;
+    }
+
+    private boolean fitsAsLock(Growth growth, MeasuredTree tree, long limit) {
+        long used = tree.heapBytes() - limit;
+        if (!growth.addsAcl) {
+            // Other data can be far above the limit after an upgrade, a restore or a reduction of memory.
+            used = Math.min(used, tree.lockBytes());
+        }
+        return growth.bytes <= growth.lockBytes && used + pendingBytes + growth.heapBytes() <= limit / LOCK_RESERVE;
+    }
+
+    private boolean takeSuperuserReserve(Growth growth, Request request, long limit) {
+        boolean superuser = request.authInfo != null && request.authInfo.stream().anyMatch(id -> id.getScheme().equals("super"));
+        if (!superuser || superuserBytes + growth.bytes > limit / SUPERUSER_RESERVE) {
+            return false;
+        }
+        superuserBytes += growth.bytes;
+        return true;
+    }
+
+    private void warn(String format, Object first, Object second) {
+        if (System.nanoTime() - nextLog >= 0) {
+            nextLog = System.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn(format, first, second);
+        }
+    }
+
+    /** Produces the same transaction as a request that ZooKeeper rejects itself. */
+    private void refuse(Request request, int operation) {
+        LauncherAccess.discardChanges(server, request.getHdr().getZxid());
+        request.setTxnDigest(null);
+        if (request.getTxn() instanceof MultiTxn) {
+            List<Txn> operations = ((MultiTxn) request.getTxn()).getTxns();
+            for (int i = operation; i < operations.size(); i++) {
+                Code code = i == operation ? REFUSED : Code.RUNTIMEINCONSISTENCY;
+                operations.set(i, new Txn(OpCode.error, ByteBuffer.allocate(Integer.BYTES).putInt(code.intValue()).array()));
+            }
+        } else {
+            request.getHdr().setType(OpCode.error);
+            request.setTxn(new ErrorTxn(REFUSED.intValue()));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package org.apache.zookeeper.server;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.zookeeper.data.ACL;
+
+/** Uses package-private fields, so this class is in ZooKeeper's package. */
+public final class LauncherAccess {
+    private LauncherAccess() {}
+
+    /** Returns the number of znodes that have an ACL. */
+    public static long usersOf(DataTree tree, List<ACL> acl) {
+        ReferenceCountedACLCache cache = tree.getReferenceCountedAclCache();
+        synchronized (cache) {
+            AtomicLong users = cache.referenceCounter.get(cache.aclKeyMap.get(acl));
+            return users == null ? 0 : users.get();
+        }
+    }
+
+    /** Returns null if there is no znode, or its ACL is not in the table: the root's at first, or that of a znode that was just deleted. */
+    public static List<ACL> aclOf(DataTree tree, DataNode node) {
+        ReferenceCountedACLCache cache = tree.getReferenceCountedAclCache();
+        synchronized (cache) {
+            return node == null ? null : cache.longKeyMap.get(node.acl);
+        }
+    }
+
+    /** Returns the distinct ACLs of a tree that no other thread changes. */
+    public static Collection<List<ACL>> aclsOf(DataTree tree) {
+        return tree.getReferenceCountedAclCache().aclKeyMap.keySet();
+    }
+
+    /** Makes a leader forget the changes of the last transaction that it has prepared, as it does for a failed multi. */
+    public static void discardChanges(ZooKeeperServer server, long zxid) {
+        synchronized (server.outstandingChanges) {
+            Set<String> paths = new HashSet<>();
+            while (!server.outstandingChanges.isEmpty() && server.outstandingChanges.getLast().zxid == zxid) {
+                paths.add(server.outstandingChanges.removeLast().path);
+            }
+            paths.forEach(server.outstandingChangesForPath::remove);
+            for (ZooKeeperServer.ChangeRecord earlier : server.outstandingChanges) {
+                if (paths.contains(earlier.path)) {
+                    server.outstandingChangesForPath.put(earlier.path, earlier);
+                }
+            }
+        }
+    }
+}
