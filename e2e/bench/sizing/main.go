@@ -22,7 +22,7 @@ import (
 // options holds the command-line flags.
 type options struct {
 	agent, jars, logging string
-	sizes                string
+	sizes, baseline      string
 	dataBytes, writes    int
 	rolls, collectors    int
 	quorumTLS            int
@@ -44,6 +44,7 @@ func main() {
 	flag.IntVar(&o.rolls, "rolls", 0, "measure only leader changes with Go and Java clients, in this `number` of updates with and without the launcher")
 	flag.IntVar(&o.collectors, "collectors", 0, "compare only garbage collectors and initial heaps, in this `number` of rounds")
 	flag.IntVar(&o.quorumTLS, "quorum-tls", 0, "compare only writes with and without quorum TLS, in this `number` of rounds")
+	flag.StringVar(&o.baseline, "baseline-agent", "", "compare only the throughput of small reads and writes with that of another agent `program`")
 	flag.BoolVar(&o.operations, "operations", false, "measure the time and memory of each operation instead, while clients write")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM) //nolint:forbidigo // The root of all contexts.
@@ -60,6 +61,9 @@ func run(ctx context.Context, out io.Writer, o *options) error {
 	}
 	if o.quorumTLS > 0 {
 		return compareQuorumTLS(ctx, out, o)
+	}
+	if o.baseline != "" {
+		return compareWithBaseline(ctx, out, o)
 	}
 	var sizes []int
 	for text := range strings.SplitSeq(o.sizes, ",") {

@@ -32,8 +32,8 @@ const (
 
 const quorumTLSHead = "| Value | Measure | Plaintext | TLS | TLS relative to plaintext |\n| --- | --- | --- | --- | --- |\n"
 
-// writeCost is the elapsed time and the CPU time of all servers, per write in one round.
-type writeCost struct{ elapsed, cpu time.Duration }
+// requestCost is the elapsed time and the CPU time of all servers, per request in one round.
+type requestCost struct{ elapsed, cpu time.Duration }
 
 // compareQuorumTLS runs an ensemble with and one without quorum TLS, and writes to them in turn.
 func compareQuorumTLS(ctx context.Context, out io.Writer, o *options) error {
@@ -58,7 +58,7 @@ func compareQuorumTLS(ctx context.Context, out io.Writer, o *options) error {
 	for _, size := range valueSizes {
 		load := *o
 		load.dataBytes, load.writes = size.bytes, size.writes
-		var costs [2][]writeCost
+		var costs [2][]requestCost
 		for round := range size.warmUpRounds + o.quorumTLS {
 			for turn := range ensembles {
 				i := (round + turn) % len(ensembles)
@@ -84,14 +84,18 @@ func (e *ensemble) mountQuorumKey() error {
 }
 
 // measureWrites writes through a follower, so that each value also travels to the leader.
-func (e *ensemble) measureWrites(ctx context.Context, o *options) (writeCost, error) {
+func (e *ensemble) measureWrites(ctx context.Context, o *options) (requestCost, error) {
+	return e.measureCost(o.writes, func() error { return fillLog(ctx, e.members[0], writtenZnodes, o) })
+}
+
+func (e *ensemble) measureCost(requests int, send func() error) (requestCost, error) {
 	before, errBefore := e.serverCPU()
 	began := time.Now()
-	err := fillLog(ctx, e.members[0], writtenZnodes, o)
+	err := send()
 	elapsed := time.Since(began)
 	after, errAfter := e.serverCPU()
-	writes := time.Duration(o.writes)
-	return writeCost{elapsed / writes, (after - before) / writes}, errors.Join(errBefore, err, errAfter)
+	count := time.Duration(requests)
+	return requestCost{elapsed / count, (after - before) / count}, errors.Join(errBefore, err, errAfter)
 }
 
 // serverCPU returns the user and system time of all servers so far.
@@ -113,8 +117,8 @@ func (e *ensemble) serverCPU() (total time.Duration, err error) {
 }
 
 // costRows compares each round with the other ensemble's round that ran next to it.
-func costRows(name string, plain, encrypted []writeCost) string {
-	row := func(measure string, value func(writeCost) float64) string {
+func costRows(name string, plain, encrypted []requestCost) string {
+	row := func(measure string, value func(requestCost) float64) string {
 		var columns [3][]float64
 		for i := range plain {
 			without, with := value(plain[i]), value(encrypted[i])
@@ -122,8 +126,8 @@ func costRows(name string, plain, encrypted []writeCost) string {
 		}
 		return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", name, measure, medianAndRange(columns[0], 0), medianAndRange(columns[1], 0), medianAndRange(columns[2], 2))
 	}
-	return row("Writes per second", func(c writeCost) float64 { return 1 / c.elapsed.Seconds() }) +
-		row("Server CPU per write, µs", func(c writeCost) float64 { return float64(c.cpu) / float64(time.Microsecond) })
+	return row("Writes per second", func(c requestCost) float64 { return 1 / c.elapsed.Seconds() }) +
+		row("Server CPU per write, µs", func(c requestCost) float64 { return float64(c.cpu) / float64(time.Microsecond) })
 }
 
 func medianAndRange(values []float64, decimals int) string {
