@@ -30,15 +30,7 @@ var syncKinds = map[string]string{
 // has passed. A seed repeats the choices, but not the timing. RELEASE selects another version of ZooKeeper.
 func TestRealServersSurviveFaultSchedules(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
-	const stride = 1001 // consecutive values of ZK_TEST_SEED share no schedule, and begin with different topologies
-	first, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), fmt.Sprint(1+stride*prereq.Seed())), 10, 64)
-	require.NoError(t, err)
-	length := prereq.Length("3m", "20m")
-	if os.Getenv("SEED") != "" {
-		length = "0" // repeat only that schedule
-	}
-	duration, err := time.ParseDuration(cmp.Or(os.Getenv("DURATION"), length))
-	require.NoError(t, err)
+	first, duration := searchSettings(t)
 	syncs, seed, start := map[string]int{}, first, time.Now()
 	for ; seed == first || (time.Since(start) < duration && !t.Failed()); seed++ {
 		t.Run(fmt.Sprint("SEED=", seed), func(t *testing.T) { runSchedule(t, seed, syncs) })
@@ -47,6 +39,21 @@ func TestRealServersSurviveFaultSchedules(t *testing.T) {
 	if int(seed-first) >= len(topologies) && min(syncs["SNAP"], syncs["DIFF"], syncs["TRUNC"]) == 0 {
 		t.Error("the schedules did not reach each kind of synchronization")
 	}
+}
+
+// searchSettings returns the first seed of a search, and for how long further seeds start.
+func searchSettings(t *testing.T) (first uint64, duration time.Duration) {
+	t.Helper()
+	const stride = 1001 // consecutive values of ZK_TEST_SEED share no seed, and begin with different topologies
+	first, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), fmt.Sprint(1+stride*prereq.Seed())), 10, 64)
+	require.NoError(t, err)
+	length := prereq.Length("3m", "20m")
+	if os.Getenv("SEED") != "" {
+		length = "0" // repeat only that seed
+	}
+	duration, err = time.ParseDuration(cmp.Or(os.Getenv("DURATION"), length))
+	require.NoError(t, err)
+	return first, duration
 }
 
 func runSchedule(t *testing.T, seed uint64, syncs map[string]int) {
