@@ -19,7 +19,7 @@ const (
 	// baselinePairs is how often both ensembles start anew, because each JVM compiles its code differently.
 	baselinePairs = 3
 	// baselineWarmUp and baselineRounds are the times for which a pair takes turns, before and during the measurement.
-	baselineWarmUp, baselineRounds = 50 * time.Second, 40 * time.Second
+	baselineWarmUp, baselineRounds = 45 * time.Second, 35 * time.Second
 	// roundReads and roundWrites each take about half a second.
 	roundReads, roundWrites = 10_000, 3000
 )
