@@ -22,7 +22,7 @@ func compileTests(t *testing.T) string {
 	output, err := exec.CommandContext(t.Context(), "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-d", classes,
 		"-cp", jarName+":"+zkserver.Jars(t, zkserver.Releases[0])+"/*",
 		"testdata/Elections.java", "testdata/History.java", "testdata/LogPadding.java", "testdata/SeededReplay.java", "testdata/SlowThreads.java",
-		"testdata/DataEstimate.java", "testdata/DeletedLog.java", "reproducer/FuzzySnapshotReplay.java").CombinedOutput()
+		"testdata/DataEstimate.java", "testdata/DeletedLog.java", "testdata/StoppedElection.java", "reproducer/FuzzySnapshotReplay.java").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}

@@ -25,17 +25,19 @@ final class ElectionConnections implements Runnable {
     private static final int MAX_ELECTION_SECONDS = 80;
 
     private final QuorumPeer peer;
+    private final ElectionPort port;
     private final Set<Object> configured = Collections.newSetFromMap(new WeakHashMap<>());
     private String lastError;
     private int electionSeconds;
     private int allowedSeconds = MIN_ELECTION_SECONDS;
 
-    private ElectionConnections(QuorumPeer peer) {
+    private ElectionConnections(QuorumPeer peer, ElectionPort port) {
         this.peer = peer;
+        this.port = port;
     }
 
-    static void maintain(QuorumPeer peer) {
-        Thread thread = new Thread(new ElectionConnections(peer), "ElectionConnections");
+    static void maintain(QuorumPeer peer, ElectionPort port) {
+        Thread thread = new Thread(new ElectionConnections(peer, port), "ElectionConnections");
         thread.setDaemon(true);
         thread.start();
     }
@@ -47,6 +49,7 @@ final class ElectionConnections implements Runnable {
                 Thread.sleep(1000);
                 QuorumCnxManager connections = peer.getQuorumCnxManager();
                 if (connections != null) {
+                    port.reopenIfClosed();
                     enableKeepAlive(connections);
                     closeAfterFailedElection(connections);
                 }

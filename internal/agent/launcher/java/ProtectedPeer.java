@@ -28,6 +28,7 @@ final class ProtectedPeer extends QuorumPeer {
     private static final long SNAPSHOT_REQUEST = (long) Integer.MAX_VALUE << 32;
 
     private final HeapLimits heap = new HeapLimits(this);
+    private final ElectionPort electionPort = new ElectionPort(this);
     private volatile ProtectedDatabase database;
     /** The same database, or null if every new leader writes a snapshot. */
     private volatile TrackedDatabase tracked;
@@ -101,8 +102,15 @@ final class ProtectedPeer extends QuorumPeer {
     @Override
     public void run() {
         heap.start();
-        ElectionConnections.maintain(this);
+        ElectionConnections.maintain(this, electionPort);
         super.run();
+    }
+
+    /** The peer's thread calls this with the result of each election. */
+    @Override
+    public void setCurrentVote(Vote vote) {
+        super.setCurrentVote(vote);
+        electionPort.electionEnded();
     }
 
     @Override

@@ -53,6 +53,7 @@ final class SelfTest {
     /** Looks up the private members on which a safeguard depends. */
     private static void checkReflection() throws ReflectiveOperationException {
         new WriteThreads();
+        new ElectionPort(null);
         new GrowthLimit.Fields();
         new HeapLimits(null);
         AtomicSnapshots.writerField();
