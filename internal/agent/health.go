@@ -25,6 +25,7 @@ import (
 type health struct {
 	heap        metrics.Heap
 	coverage    logCoverage
+	election    closedPort
 	current     atomic.Pointer[agentapi.Diagnosis] // of this container's server
 	lastFailure atomic.Pointer[agentapi.Failure]
 }
@@ -40,7 +41,9 @@ func (a *Agent) reportHealth(probed *probe.Member, state *agentapi.State) {
 	state.LastFailure, state.Tree = a.health.lastFailure.Load(), a.launcher.TreeUsage()
 	state.DeletedFiles, state.RefusedClient = a.deletedFiles(), a.launcher.RefusedClient()
 
-	if _, serving := probed.LastServed(); serving {
+	_, serving := probed.LastServed()
+	state.ElectionPortClosed = a.health.election.observe(serving && a.refusesVotes(), time.Now())
+	if serving {
 		state.Epoch = a.diagnosed().CurrentEpoch()
 	} else {
 		state.Diagnosis = cmp.Or(a.health.current.Load(), state.Diagnosis)

@@ -235,7 +235,7 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 			len(s.Access.Problem) + len(s.Progress.Slow) + len(s.Progress.Stall.Message) + len(s.Progress.Stall.Nonce) +
 			len(s.DeletedFiles.File) + len(s.DeletedFiles.Problem) + len(s.RefusedClient.Address)
 	}
-	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 30 || texts(got) != (29+list)*most {
+	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 31 || texts(got) != (29+list)*most {
 		t.Errorf("of %d fields the texts have %d characters: each must be bounded, and be here", fields, texts(got))
 	}
 	for _, garbage := range []string{"", "null and void", `{"id": "one"}`, `{"movedAside": "x"}`, `[]`} {

@@ -113,6 +113,8 @@ type State struct {
 	Progress Progress `json:"progress,omitzero"`
 	// DeletedFiles is zero unless files that the server needs were deleted while it ran.
 	DeletedFiles DeletedFiles `json:"deletedFiles,omitzero"`
+	// ElectionPortClosed means that a serving voter has not listened at its election port for some seconds.
+	ElectionPortClosed bool `json:"electionPortClosed,omitempty"`
 	// RefusedClient is zero unless the server keeps refusing a client. Only the launcher detects that.
 	RefusedClient RefusedClient `json:"refusedClient,omitzero"`
 }

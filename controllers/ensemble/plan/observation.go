@@ -146,6 +146,8 @@ type Member struct {
 	Unusable bool
 	// StaleCredentials says that the server lacks credentials that a restart would load.
 	StaleCredentials bool
+	// ElectionPortClosed says that a voter, or a future one, serves and does not listen at its election port.
+	ElectionPortClosed bool
 	// NewerThanLeader says that the member's Pod was created after the leader's election.
 	NewerThanLeader bool
 	// VolumeFault says that the member does not run because a volume is full or not writable.

@@ -18,6 +18,8 @@ const (
 	StaleSuperuser
 	// JoinerVolumeDeleted means that the Pod of a member without a vote holds a terminating PVC.
 	JoinerVolumeDeleted
+	// ClosedElectionPort means that the server has stopped listening at its election port.
+	ClosedElectionPort
 )
 
 // recreateFailingPod gives a member that is down a new Pod, which runs the init containers and mounts the

@@ -198,6 +198,7 @@ func (o *Observation) nextOutdated() *Member {
 	for _, is := range []func(*Member) bool{
 		unusableVoter,  // it exhausts the budget for all others
 		lostProtection, // if the next revision loses it too, no other member does
+		func(m *Member) bool { return m.ElectionPortClosed && o.Voters().Len() < 3 }, // the other voter could not return
 		func(m *Member) bool { return m.Group == Voters && m.Health != Leading },
 		leads,
 		func(m *Member) bool { return m.Group == Observers },

@@ -172,7 +172,7 @@ var plannerSections = []section{
 			advice+"wait 30 seconds for [DNS caches](network.md#dns-caches), then check CoreDNS and the headless Service. "+
 				"If the pending update itself fixes DNS, temporarily annotate the ensemble with `zkensemble.dev/skip-dns-check: \"true\"`."),
 		row("PeerUnreachable", "A voter cannot open a connection to the election or quorum port of another, so an election could fail. Rolling updates and scaling wait.",
-			advice+"allow the [ports](network.md#ports) that the message names. The annotation `zkensemble.dev/skip-dns-check: \"true\"` skips this check too."),
+			advice+"allow the [ports](network.md#ports) that the message names, unless it says that a server's [election port is closed](../design/health.md#closed-election-ports). The annotation `zkensemble.dev/skip-dns-check: \"true\"` skips this check too."),
 		row("BudgetExhausted", "A PodDisruptionBudget allows no eviction now: a member is not ready, a node is being drained, or an interrupted eviction still counts.",
 			advice+"wait two minutes, then check `kubectl get pdb NAME`."),
 		row("RestartingMember", "The operator evicts [one outdated member](upgrades.md#restart-order), or one that [needs a new Pod](repair.md#recreated-pods), and waits until it is in sync again."),

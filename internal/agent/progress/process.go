@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -88,14 +87,32 @@ func checkedPeerPorts(before, after []thread) []uint64 {
 }
 
 // peerBacklog counts the connections to the peer ports that the server has not accepted yet.
-func (p process) peerBacklog(ports []uint64) uint64 {
-	return p.backlogIn("net/tcp", ports) + p.backlogIn("net/tcp6", ports)
+func (p process) peerBacklog(ports []uint64) (backlog uint64) {
+	listeners := p.listeners()
+	for _, port := range ports {
+		backlog += listeners[port]
+	}
+	return backlog
 }
 
-func (p process) backlogIn(table string, ports []uint64) (backlog uint64) {
+// Listens reports whether the kernel lists a listener at a port, in the network namespace of a process.
+func Listens(pid, port int) bool {
+	_, listens := process(pid).listeners()[uint64(port)]
+	return listens
+}
+
+// listeners returns the backlog of each port that has a listener.
+func (p process) listeners() map[uint64]uint64 {
+	backlogs := map[uint64]uint64{}
+	p.addListeners("net/tcp", backlogs)
+	p.addListeners("net/tcp6", backlogs)
+	return backlogs
+}
+
+func (p process) addListeners(table string, backlogs map[uint64]uint64) {
 	file, err := os.Open(p.path(table))
 	if err != nil {
-		return 0
+		return
 	}
 	defer file.Close()
 	afterColon := func(text string) uint64 {
@@ -110,9 +127,6 @@ func (p process) backlogIn(table string, ports []uint64) (backlog uint64) {
 		if len(fields) <= queues || fields[state] != listening {
 			break
 		}
-		if slices.Contains(ports, afterColon(fields[local])) {
-			backlog += afterColon(fields[queues])
-		}
+		backlogs[afterColon(fields[local])] += afterColon(fields[queues])
 	}
-	return backlog
 }

@@ -156,6 +156,6 @@ func (ob *Observer) expireEvictionRefusal(snap *state.Snapshot, d plan.Decision)
 func awaitsEviction(snap *state.Snapshot, m *state.Member) bool {
 	r := snap.Facts.Replacement
 	replaced := r.Phase != plan.NoReplacement && r.Group == m.Group && r.Ordinal == m.Ordinal
-	recreated := m.Problem != plan.NoPodProblem && m.Revision == plan.Current
+	recreated := (m.Problem != plan.NoPodProblem && m.Revision == plan.Current) || m.Problem == plan.ClosedElectionPort
 	return m.Pod == plan.Present && m.Health.Serves() && (replaced || recreated)
 }

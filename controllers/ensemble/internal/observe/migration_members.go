@@ -105,5 +105,6 @@ func (ob *Observer) checkPeers(ctx context.Context, snap *state.Snapshot) {
 		migration.Connected = all
 		return
 	}
-	migration.Connected, snap.Migration.PeerProblems = ob.connectPeers(ctx, snap, all, all)
+	connected, problems := ob.connectPeers(ctx, snap, all, all)
+	migration.Connected, snap.Migration.PeerProblems = connected, describeProblems(problems)
 }

@@ -25,11 +25,16 @@ const (
 func observePodProblems(_ context.Context, snap *state.Snapshot) error {
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		if m.Pod == plan.Present && !kube.IsTerminating(snap.StatefulSets()[m.Group].Live) {
-			m.Problem = podProblem(snap, m, snap.Clock.Now())
-		}
+		m.ElectionPortClosed = m.Group == plan.Voters && m.Health.Serves() && m.Report.Agent != nil && m.Report.Agent.ElectionPortClosed
+		setPodProblem(snap, m)
 	}
 	return nil
+}
+
+func setPodProblem(snap *state.Snapshot, m *state.Member) {
+	if m.Pod == plan.Present && !kube.IsTerminating(snap.StatefulSets()[m.Group].Live) {
+		m.Problem = podProblem(snap, m, snap.Clock.Now())
+	}
 }
 
 // podProblem returns the first problem of a member that began after the last attempt to solve it.
@@ -50,6 +55,7 @@ func podProblem(snap *state.Snapshot, m *state.Member, now time.Time) plan.PodPr
 	}{
 		{plan.CrashLoop, failsLocally(m), crashed},
 		{plan.JoinerVolumeDeleted, joinerVolumeDeleted(&snap.Facts, m), now},
+		{plan.ClosedElectionPort, m.ElectionPortClosed, now}, // it blocks the restarts for the problems below
 		{plan.ResizePending, !resize.IsZero() && now.Sub(resize) > onlineResizeTimeout, resize},
 		{plan.StaleAccess, m.StaleCredentials, now}, // the agent has checked that a restart helps
 		{plan.StaleAccess, state.NeedsRestart(m), created},

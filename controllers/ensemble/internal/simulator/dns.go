@@ -17,10 +17,12 @@ const StaleAddress = "192.0.2.1"
 
 // DNS is what the fake agents resolve.
 type DNS struct {
-	blocked string
-	mu      sync.Mutex
-	stale   map[string]bool // Pods whose name also resolves to staleAddress
-	lookups map[string]int  // by Pod
+	blocked   string
+	rejecting string          // a Pod that refuses all others
+	closed    map[string]bool // the Pods whose servers do not listen, by name
+	mu        sync.Mutex
+	stale     map[string]bool // Pods whose name also resolves to staleAddress
+	lookups   map[string]int  // by Pod
 }
 
 // SetStale sets the Pods whose names also resolve to [StaleAddress].
@@ -48,6 +50,9 @@ func (s *Servers) resolver(pod *corev1.Pod) func(int32) agentapi.Lookup {
 	set := pod.Name[:strings.LastIndex(pod.Name, "-")]
 	own, _ := workload.Ordinal(pod.Name, set)
 	offset, suffix := ServerID(pod)-int64(own), suffixOf(pod)
+	s.DNS.mu.Lock()
+	delete(s.DNS.closed, pod.Name)
+	s.DNS.mu.Unlock()
 	return func(ordinal int32) agentapi.Lookup {
 		s.DNS.mu.Lock()
 		defer s.DNS.mu.Unlock()
@@ -64,6 +69,9 @@ func (s *Servers) resolver(pod *corev1.Pod) func(int32) agentapi.Lookup {
 		if peer == s.DNS.blocked {
 			election = agentapi.Connection{Error: "i/o timeout"}
 		}
+		if s.DNS.closed[peer] || (peer == s.DNS.rejecting && peer != pod.Name) {
+			election = agentapi.Connection{Error: "connection refused", Refused: true}
+		}
 		return agentapi.Lookup{Ordinal: ordinal, Name: peer + "." + suffix, Addresses: addresses, Election: election}
 	}
 }
@@ -73,4 +81,21 @@ func (d *DNS) Block(pod string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.blocked = pod
+}
+
+// Reject has the network refuse all connections of other members to a Pod, or to none for "".
+func (d *DNS) Reject(pod string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.rejecting = pod
+}
+
+// CloseElectionPorts has the servers of some Pods refuse all connections until they start again.
+func (d *DNS) CloseElectionPorts(pods ...string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.closed = map[string]bool{}
+	for _, pod := range pods {
+		d.closed[pod] = true
+	}
 }

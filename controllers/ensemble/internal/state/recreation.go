@@ -15,10 +15,11 @@ import (
 // recreationAnnotations record the last Pod that was deleted for a problem, as "UID TIME". They are on the
 // member's data PVC, which outlives the Pod and the operator. A terminating PVC needs none: it ends with its Pod.
 var recreationAnnotations = map[plan.PodProblem]string{
-	plan.CrashLoop:      "zkensemble.dev/recreated-for-crash-loop",
-	plan.ResizePending:  "zkensemble.dev/recreated-for-resize",
-	plan.StaleAccess:    "zkensemble.dev/recreated-for-access",
-	plan.StaleSuperuser: "zkensemble.dev/recreated-for-superuser",
+	plan.CrashLoop:          "zkensemble.dev/recreated-for-crash-loop",
+	plan.ResizePending:      "zkensemble.dev/recreated-for-resize",
+	plan.StaleAccess:        "zkensemble.dev/recreated-for-access",
+	plan.StaleSuperuser:     "zkensemble.dev/recreated-for-superuser",
+	plan.ClosedElectionPort: "zkensemble.dev/recreated-for-election-port",
 }
 
 // RecordRecreation notes on a PVC that a Pod is about to be deleted for a problem.

@@ -118,6 +118,8 @@ type DNSCheck struct {
 	Voters    plan.Set // the voters that were checked
 	Problems  []string
 	Connected bool // their peer ports were checked too
+	// Rejected says that a member listens at a port at which others are refused. Lost says that a connection got no response.
+	Rejected, Lost bool
 }
 
 // Endpoints describes whether clients can connect through the client Service. It is derived from the cached

@@ -2,25 +2,15 @@ package status
 
 import (
 	"fmt"
-	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
-	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // restartingServerMessage returns the message for the RestartingServer reason.
 func restartingServerMessage(snap *state.Snapshot, d plan.Decision) string {
 	return fmt.Sprintf("Restarting %s: %s", stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Diagnosis().Message)
-}
-
-// peerUnreachableMessage returns the message for the PeerUnreachable reason.
-func peerUnreachableMessage(snap *state.Snapshot, _ plan.Decision) string {
-	problems := snap.DNS.Problems
-	return "No voter is restarted, added or removed, because an election could fail: " + kube.Relayed(strings.Join(problems[:min(len(problems), maxDNSProblems)], "; ")) +
-		". Check NetworkPolicies and firewalls. To continue anyway, set the annotation " + v1alpha1.AnnotationSkipDNSCheck + "=true"
 }
 
 // notServingMessage returns the message for the MembersNotServing reason. A follower that the leader has

@@ -14,6 +14,7 @@ var podProblems = map[plan.PodProblem]string{
 	plan.StaleAccess:         "its server started with port 2181 open, or with outdated credentials",
 	plan.StaleSuperuser:      "scaling needs a leader with the current superuser password",
 	plan.JoinerVolumeDeleted: "its PVC is being deleted, and it needs a new one before it can vote",
+	plan.ClosedElectionPort:  "its server does not listen at its election port",
 }
 
 // recreatingMessage describes a step that gives a member a new Pod of the same revision.

@@ -36,7 +36,7 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 	} else {
 		s.Progress = plannedChange(snap, d)
 	}
-	s.Warnings = slices.Concat(deletedFileWarnings(snap), refusedClientWarnings(snap),
+	s.Warnings = slices.Concat(deletedFileWarnings(snap), electionPortWarnings(snap), refusedClientWarnings(snap),
 		generationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.SafeWarnings(), credentialWarnings(snap, d),
 		protectionWarnings(snap, d), dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
 	for _, c := range append(conditions, FaultTolerance(snap), pressureCondition(snap), consistentCondition(snap)) {
