@@ -54,6 +54,25 @@ var _ = Describe("An ensemble with a fault on every member", Ordered, ContinueOn
 		over()
 	}, NodeTimeout(5*time.Minute))
 
+	It("reports truncated transaction logs, and keeps its data through a crash", func(ctx SpecContext) {
+		over := zk.Disturb("truncate the logs and kill the servers", zk.Ordinals()...)
+		for _, ordinal := range zk.Ordinals() {
+			got(zk.Run(ctx, ordinal, `for log in /data*/version-2/log.*; do : >"$log"; done`))
+		}
+		after := got(zk.CreateZnode(ctx, 0, "/after-truncation", "kept"))
+		awaitStatus(ctx, "were truncated or overwritten while in use")
+		zk.AwaitReady(ctx)
+
+		for _, ordinal := range zk.Ordinals() {
+			must(zk.Signal(ctx, ordinal, "KILL"))
+		}
+		zk.AwaitHealthy(ctx, healTimeout)
+		over()
+		for _, ordinal := range zk.Ordinals() {
+			Expect(zk.GetZnode(ctx, ordinal, "/after-truncation")).To(Equal(after), "through %s", zk.Member(ordinal))
+		}
+	}, NodeTimeout(5*time.Minute))
+
 	It("reports deleted transaction logs, and keeps its data through a stop", func(ctx SpecContext) {
 		before := got(zk.CreateZnode(ctx, 0, "/before-deletion", "kept"))
 		over := zk.Disturb("delete the logs and stop the ensemble", zk.Ordinals()...)

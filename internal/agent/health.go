@@ -25,6 +25,7 @@ import (
 type health struct {
 	heap        metrics.Heap
 	coverage    logCoverage
+	truncated   truncatedLog
 	election    closedPort
 	current     atomic.Pointer[agentapi.Diagnosis] // of this container's server
 	lastFailure atomic.Pointer[agentapi.Failure]

@@ -89,6 +89,11 @@ func startFaultyEnsemble(t *testing.T, spec realSpec, shape topology, seed uint6
 
 // finish must be deferred, because a paused agent would ignore the end of the test.
 func (e *faultyEnsemble) finish() {
+	for _, m := range e.all {
+		if m.Server != nil && strings.Contains(m.allOutput(), "was truncated or overwritten") {
+			e.t.Errorf("zk-%d took a change by its own server or agent for damage", m.ordinal)
+		}
+	}
 	saveFailure(e.t, e.all)
 	signalAll(syscall.SIGKILL, e.all...)
 }

@@ -1,6 +1,10 @@
 package progress
 
-import "strings"
+import (
+	"os"
+	"strconv"
+	"strings"
+)
 
 // DeletedLog returns the path of the last transaction log that was deleted while the server wrote to it, or "".
 func (m *Monitor) DeletedLog() string {
@@ -14,6 +18,21 @@ func WritesDeletedLog(pid int) bool {
 	p := process(pid)
 	position, _ := p.logPosition(p.list("fd"))
 	return deletedLogIn(position) != ""
+}
+
+// OpenLog returns the transaction log that a process writes to and its position, or "" during a change of logs.
+func OpenLog(pid int) (path string, written int64) {
+	p := process(pid)
+	position, logs := p.logPosition(p.list("fd"))
+	if len(logs) != 1 {
+		return "", 0
+	}
+	i := strings.LastIndex(position, " ")
+	written, _ = strconv.ParseInt(position[i+1:], 10, 64) // it is missing if the log was closed meanwhile
+	if now, _ := os.Readlink(p.path("fd/" + logs[0].Name())); now != position[:i] {
+		return "", 0 // the position may be that of another file
+	}
+	return position[:i], written
 }
 
 func deletedLogIn(position string) string {

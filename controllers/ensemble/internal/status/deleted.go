@@ -8,6 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func isUnsaved(m *state.Member) bool { return m.DeletedFiles().Unsaved }
@@ -16,14 +17,19 @@ func isSavedAgain(m *state.Member) bool { return m.DeletedFiles().File != "" && 
 
 // describeDeleted names the matching members, the first deleted file, and the first problem.
 func describeDeleted(snap *state.Snapshot, matches func(*state.Member) bool) string {
-	var file, problem string
+	var first agentapi.DeletedFiles
+	var problem string
 	for i := range snap.Members {
 		if m := &snap.Members[i]; matches(m) {
-			file, problem = cmp.Or(file, m.DeletedFiles().File), cmp.Or(problem, m.DeletedFiles().Problem)
+			first, problem = cmp.Or(first, m.DeletedFiles()), cmp.Or(problem, m.DeletedFiles().Problem)
 		}
 	}
-	return fmt.Sprintf("Data files of %.200s were deleted while in use%.110s%.220s",
-		podNames(snap, matches), labelled(", such as ", file), labelled(". They cannot be replaced: ", problem))
+	change := "deleted"
+	if first.Overwritten {
+		change = "truncated or overwritten"
+	}
+	return fmt.Sprintf("Data files of %.200s were %s while in use%.110s%.220s",
+		podNames(snap, matches), change, labelled(", such as ", first.File), labelled(". They cannot be replaced: ", problem))
 }
 
 // dataUnsavedMessage returns the message for the DataUnsaved reason.
@@ -54,7 +60,7 @@ func deletedFileWarnings(snap *state.Snapshot) (warnings []string) {
 		warnings = append(warnings, describeDeleted(snap, isUnsaved)+". A restart would lose these members' data. Fix: See docs/operations/storage.md#deleted-files.")
 	}
 	if snap.AnyMember(isSavedAgain) {
-		warnings = append(warnings, describeDeleted(snap, isSavedAgain)+". The data was saved again. Fix: Stop whatever deletes them, such as a job that cleans up logs.")
+		warnings = append(warnings, describeDeleted(snap, isSavedAgain)+". The data was saved again. Fix: Stop whatever deletes or changes them, such as a job that cleans up logs.")
 	}
 	if e := snap.Ensemble; snap.DiscardsUnsavedData() {
 		warnings = append(warnings, fmt.Sprintf("Servers are stopped even if their data is only in memory. Fix: kubectl annotate zke %s -n %s %s-",

@@ -54,12 +54,26 @@ final class AtomicSnapshots extends FileSnap {
         boolean beginsEpoch = ZxidUtils.getCounterFromZxid(zxid) == 0;
         if (!sync && !beginsEpoch && !file.exists()) {
             super.serialize(tree, sessions, file, false);
+            LastSnapshot.set(file);
             return;
         }
         // ZooKeeper's atomic stream would also rename the file after a failed write, as on a full volume.
         File temporary = new File(file + ".tmp");
         super.serialize(tree, sessions, temporary, false);
+        LastSnapshot.forget();
         replace(temporary, file);
+        LastSnapshot.set(file);
+    }
+
+    @Override
+    public long deserialize(DataTree tree, Map<Long, Integer> sessions) throws IOException {
+        LastSnapshot.forget();
+        long zxid = super.deserialize(tree, sessions);
+        File newest = findMostRecentSnapshot();
+        if (newest != null) {
+            LastSnapshot.set(newest);
+        }
+        return zxid;
     }
 
     static void replace(File temporary, File file) throws IOException {

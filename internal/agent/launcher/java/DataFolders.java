@@ -21,8 +21,15 @@ final class DataFolders {
     static void restore(QuorumPeer peer, File data, File logs) throws IOException {
         restoreFolder(data.toPath(), logs.toPath());
         restoreFolder(logs.toPath(), data.toPath());
-        create(data.toPath().resolve(QuorumPeer.ACCEPTED_EPOCH_FILENAME), decimal(peer.getAcceptedEpoch()));
-        create(data.toPath().resolve(QuorumPeer.CURRENT_EPOCH_FILENAME), decimal(peer.getCurrentEpoch()));
+        restoreEpoch(new File(data, QuorumPeer.ACCEPTED_EPOCH_FILENAME), peer.getAcceptedEpoch());
+        restoreEpoch(new File(data, QuorumPeer.CURRENT_EPOCH_FILENAME), peer.getCurrentEpoch());
+    }
+
+    private static void restoreEpoch(File file, long epoch) throws IOException {
+        if (file.isFile() && file.length() == 0) {
+            Files.delete(file.toPath());
+        }
+        create(file.toPath(), Long.toString(epoch).getBytes(StandardCharsets.UTF_8));
     }
 
     static void deletePartialSnapshots(File data) throws IOException {
@@ -57,9 +64,5 @@ final class DataFolders {
             }
             throw e;
         }
-    }
-
-    private static byte[] decimal(long epoch) {
-        return Long.toString(epoch).getBytes(StandardCharsets.UTF_8);
     }
 }

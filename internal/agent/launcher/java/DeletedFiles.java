@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the tree again after {@link NeededFiles} were deleted, and reports agentapi.DeletedFiles. ZooKeeper would
- * keep acknowledging writes to a log that disappears when the server exits.
+ * Saves the tree again after {@link NeededFiles} were deleted or damaged, and reports agentapi.DeletedFiles.
+ * ZooKeeper would keep acknowledging writes to a log that the next start cannot read.
  */
 final class DeletedFiles implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedFiles.class);
@@ -48,6 +48,7 @@ final class DeletedFiles implements Runnable {
     private long attempted = System.nanoTime();
 
     private String deleted = "";
+    private boolean overwritten;
     private boolean unsaved;
     private String problem = "";
     private String reported = "";
@@ -87,7 +88,7 @@ final class DeletedFiles implements Runnable {
         }
         synchronized (active) {
             try {
-                return active.detect(database, database.getDataTree()) || active.unsaved;
+                return active.detect(database, database.getDataTree(), false) || active.unsaved;
             } catch (IllegalAccessException e) {
                 throw new IllegalStateException(e);
             }
@@ -119,7 +120,7 @@ final class DeletedFiles implements Runnable {
             ZKDatabase database = (ZKDatabase) databaseField.get(peer);
             DataTree tree = peer.isAlive() ? database.getDataTree() : null;
             if (tree != null && isCurrent(database, tree)) {
-                detect(database, tree);
+                detect(database, tree, stopping);
                 boolean due = stopping || problem.isEmpty() || System.nanoTime() - attempted >= RETRY_NANOS;
                 if (unsaved && due) {
                     report();
@@ -138,6 +139,7 @@ final class DeletedFiles implements Runnable {
         }
         if (!unsaved && System.nanoTime() - attempted >= REPORT_NANOS) {
             deleted = "";
+            overwritten = false;
         }
         report();
     }
@@ -151,14 +153,15 @@ final class DeletedFiles implements Runnable {
         return peer.getZabState() == ZabState.SYNCHRONIZATION;
     }
 
-    /** Reports whether a file is missing. */
-    private boolean detect(ZKDatabase database, DataTree tree) throws IllegalAccessException {
+    /** Reports whether a file is missing or damaged. */
+    private boolean detect(ZKDatabase database, DataTree tree, boolean stopping) throws IllegalAccessException {
         if (checkedTree.get() != tree) {
             checkedTree = new WeakReference<>(tree);
             files.forgetLogs();
         }
-        File log = files.missingLog();
-        File missing = log != null ? log : files.missingData();
+        File log = files.missingLog(((ProtectedDatabase) database).syncedZxid(), stopping);
+        File data = files.missingData();
+        File missing = log != null ? log : data;
         if (missing == null || database.getDataTree() != tree) {
             return false;
         }
@@ -166,20 +169,26 @@ final class DeletedFiles implements Runnable {
         if (!unsaved) {
             unsaved = true;
             deleted = missing.getPath();
-            LOG.warn("{} was deleted, so the server saves its data again", deleted);
+            overwritten = files.damaged().contains(missing) || (missing.isFile() && missing.length() == 0);
+            LOG.warn("{} was {}, so the server saves its data again", deleted, overwritten ? "truncated or overwritten" : "deleted");
         }
         return true;
     }
 
     private void save(ZKDatabase database, DataTree tree, boolean stopping) throws IOException, ReflectiveOperationException, InterruptedException {
         DataFolders.restore(peer, files.dataFolder(), files.logFolder());
+        File[] closedLogs = {};
         if (mustRoll) {
             synchronized (files.log()) {
                 database.rollLog();
                 deletedUpTo = files.lastLogged();
+                files.acceptGap();
+                closedLogs = files.logFolder().listFiles();
             }
-            mustRoll = false;
         }
+        files.damaged().rename();
+        files.damaged().renameInvalidLogs(closedLogs);
+        mustRoll = false;
         // A full volume would make the server exit.
         if (!stopping && files.dataFolder().getUsableSpace() < tree.cachedApproximateDataSize() + ZNODE_BYTES * tree.getNodeCount()) {
             throw new IOException("The data volume has no space for a snapshot");
@@ -192,7 +201,8 @@ final class DeletedFiles implements Runnable {
             throw new IOException("The last transactions of the deleted log are not committed yet");
         }
         deletedUpTo = 0;
-        if (!detect(database, tree) && isCurrent(database, tree)) {
+        if (!detect(database, tree, false) && isCurrent(database, tree)) {
+            files.damaged().deleteRenamed();
             unsaved = false;
             problem = "";
             attempted = System.nanoTime();
@@ -234,7 +244,7 @@ final class DeletedFiles implements Runnable {
     private void report() throws IOException {
         StringWriter json = new StringWriter().append('{');
         Json.field(json, "file", deleted);
-        json.write(",\"unsaved\":" + unsaved + ",");
+        json.write(",\"overwritten\":" + overwritten + ",\"unsaved\":" + unsaved + ",");
         Json.field(json, "problem", problem);
         String report = json.append('}').toString();
         if (!report.equals(reported)) {

@@ -21,8 +21,8 @@ final class DeletedLog {
 
     public static void main(String[] args) throws Exception {
         FileTxnSnapLog files = new FileTxnSnapLog(new File(args[0]), new File(args[0]));
-        Files.createFile(new File(files.getSnapDir(), QuorumPeer.ACCEPTED_EPOCH_FILENAME).toPath());
-        Files.createFile(new File(files.getSnapDir(), QuorumPeer.CURRENT_EPOCH_FILENAME).toPath());
+        Files.write(new File(files.getSnapDir(), QuorumPeer.ACCEPTED_EPOCH_FILENAME).toPath(), new byte[] {'0'});
+        Files.write(new File(files.getSnapDir(), QuorumPeer.CURRENT_EPOCH_FILENAME).toPath(), new byte[] {'0'});
         ProtectedDatabase database = new ProtectedDatabase(files);
         QuorumPeer peer = new QuorumPeer();
         peer.setTxnFactory(files);

@@ -1,0 +1,71 @@
+package dev.zkensemble.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.zookeeper.server.persistence.Util;
+
+/** Removes truncated and overwritten files, on which a start would fail. They are only renamed until the data is saved. */
+final class DamagedFiles {
+    private final Set<File> found = new HashSet<>();
+    private final Set<File> renamed = new HashSet<>();
+
+    void add(File file) {
+        found.add(file);
+    }
+
+    boolean contains(File file) {
+        return found.contains(file);
+    }
+
+    /** Gives the files names that ZooKeeper ignores. */
+    void rename() throws IOException {
+        for (File file : new HashSet<>(found)) {
+            renamed.add(rename(file));
+            found.remove(file);
+        }
+    }
+
+    /**
+     * A start opens the last log that begins before its snapshot ends, even if it needs none of its transactions. That can now be
+     * an older log, or a copy such as log.1.gz. Copies are not the server's files, so they are not deleted.
+     */
+    void renameInvalidLogs(File[] closed) throws IOException {
+        long valid = -1;
+        for (File log : Util.sortDataDir(closed, "log", false)) {
+            long first = Util.getZxidFromName(log.getName(), "log");
+            if (first < 0 || first < valid || !log.isFile()) {
+                continue;
+            }
+            if (LogContent.isValid(log)) {
+                valid = first;
+            } else if (log.getName().equals(Util.makeLogName(first))) {
+                renamed.add(rename(log));
+            } else {
+                rename(log);
+            }
+        }
+    }
+
+    private static File rename(File file) throws IOException {
+        File target = new File(file.getParentFile(), "damaged." + file.getName());
+        try {
+            Files.move(file.toPath(), target.toPath(), StandardCopyOption.ATOMIC_MOVE);
+            AtomicSnapshots.fsyncFolderOf(target);
+        } catch (NoSuchFileException expected) {
+            // It was deleted meanwhile.
+        }
+        return target;
+    }
+
+    void deleteRenamed() throws IOException {
+        for (File file : renamed) {
+            Files.deleteIfExists(file.toPath());
+        }
+        renamed.clear();
+    }
+}

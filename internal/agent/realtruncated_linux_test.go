@@ -1,0 +1,173 @@
+package agent
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+)
+
+// damage changes a file in place.
+type damage func(path string) error
+
+func truncateTo(size int64) damage { return func(path string) error { return os.Truncate(path, size) } }
+
+// cutLastRecord keeps the header, and the size of the padded file.
+func cutLastRecord(path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.Truncate(path, int64(len(bytes.TrimRight(content, "\x00"))-5)), os.Truncate(path, int64(len(content))))
+}
+
+func overwriteAt(offset int64) damage {
+	return func(path string) error {
+		file, err := os.OpenFile(path, os.O_WRONLY, 0)
+		if err != nil {
+			return err
+		}
+		_, err = file.WriteAt([]byte("overwritten"), offset)
+		return errors.Join(err, file.Close())
+	}
+}
+
+// copyTruncate rotates a log as logrotate does with copytruncate.
+func copyTruncate(path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.WriteFile(path+".1", content, 0o600), os.Truncate(path, 0))
+}
+
+func (m *realPod) damageFiles(pattern string, change damage) {
+	m.t.Helper()
+	paths, err := filepath.Glob(pattern)
+	if err != nil || len(paths) == 0 {
+		m.t.Fatalf("nothing matches %s: %v", pattern, err)
+	}
+	for _, path := range paths {
+		require.NoError(m.t, change(path))
+	}
+}
+
+func (m *realPod) killAndLaunch() {
+	m.signalServer(syscall.SIGKILL)
+	m.awaitExit()
+	m.launch()
+}
+
+func (m *realPod) expectNoDeletedFiles() {
+	m.t.Helper()
+	if m.Logged("saves its data again") {
+		m.t.Fatalf("zk-%d reported a deleted file:\n%s", m.ordinal, m.Tail())
+	}
+}
+
+// TestRealDeletedFilesIncludeDamagedOnes has one voter, so that only its own files can keep the data.
+func TestRealDeletedFilesIncludeDamagedOnes(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	for _, release := range zkserver.Sample(zkserver.Releases) {
+		t.Run(release, func(t *testing.T) {
+			m := realSpec{release: release}.start(t, 1)[0]
+			in := func(pattern string) func() string {
+				return func() string { return m.path("data/version-2/" + pattern) }
+			}
+			closedLog := func() string { // each start opens a new log, and a single voter needs no election snapshot
+				closed := m.newestLog()
+				m.killAndLaunch()
+				m.create("/after-" + filepath.Base(closed))
+				return closed
+			}
+			for i, c := range []struct {
+				name   string
+				files  func() string
+				change damage
+				stops  bool
+			}{
+				{name: "the open log, emptied", files: m.newestLog, change: truncateTo(0)},
+				{name: "the open log, with a hole", files: m.newestLog, change: cutLastRecord},
+				{name: "the open log, overwritten", files: m.newestLog, change: overwriteAt(40)},
+				{name: "a closed log", files: closedLog, change: cutLastRecord},
+				{name: "all logs, partly", files: in("log.*"), change: truncateTo(30)},
+				{name: "all snapshots", files: in("snapshot.*"), change: overwriteAt(100)},
+				{name: "all files, before a stop", files: in("*"), change: truncateTo(0), stops: true},
+				{name: "copytruncate", files: m.newestLog, change: copyTruncate},
+			} {
+				t.Log(c.name)
+				before, after := fmt.Sprint("/before-", i), fmt.Sprint("/after-", i)
+				m.create(before)
+				files := c.files()
+				m.expectNoDeletedFiles()
+				m.damageFiles(files, c.change)
+				m.create(after)
+				if c.stops {
+					m.Stop()
+					m.launch()
+				} else {
+					m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return savedAgain(d) && d.Overwritten })
+					m.killAndLaunch()
+				}
+				m.expectNode(before)
+				m.expectNode(after)
+				if left, _ := filepath.Glob(in("damaged.*")()); len(left) > 0 {
+					t.Errorf("%s: %v remain", c.name, left)
+				}
+			}
+		})
+	}
+}
+
+func TestRealDeletedFilesIncludeLogsTruncatedUnderLoad(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	all := realSpec{release: zkserver.Newest}.start(t, 3)
+	load := startWorkload(t, all, treemodel.Options{Rate: 200, Fill: 200})
+	for _, m := range all {
+		m.expectNoDeletedFiles()
+		m.damageFiles(m.path("data/version-2/log.*"), truncateTo(1000))
+	}
+	for _, m := range all {
+		m.awaitDeleted(savedAgain)
+	}
+	for _, m := range all {
+		m.signalServer(syscall.SIGKILL)
+	}
+	for _, m := range all {
+		m.awaitExit()
+		m.launch()
+	}
+	for _, m := range all {
+		m.awaitServing()
+	}
+	for _, m := range all {
+		require.NoError(t, m.compare(load))
+		m.expectNoDeletedFiles()
+	}
+}
+
+func TestRealDeletedFilesIncludeATruncatedLogWithoutTheLauncher(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	m := realSpec{release: zkserver.Newest, unprotected: true, properties: "snapCount=200\n"}.start(t, 1)[0]
+	m.create("/before")
+	log := m.newestLog()
+	require.NoError(t, os.Truncate(log, 0))
+	m.create("/after")
+	m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return cannotSave(d) && d.File == log })
+	startWorkload(t, []*realPod{m}, treemodel.Options{Rate: 200})
+	m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return !d.Unsaved })
+	if _, err := os.Stat(log); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("%s was not removed: %v", log, err)
+	}
+	m.killAndLaunch()
+	m.expectNode("/after")
+}
