@@ -65,8 +65,24 @@ final class HeapBudget {
         return spare() / 8;
     }
 
+    /** The responses and watch events that wait for all clients. */
     static long responses() {
+        return spare() / 3;
+    }
+
+    /** The requests that wait until their clients have read earlier responses. */
+    static long delayedRequests() {
         return spare() / 32;
+    }
+
+    /** A packet's length must also fit in an int. */
+    static long largestResponse() {
+        return Math.min(spare() / 2, 1 << 30);
+    }
+
+    /** Its results exist twice while they are serialized. */
+    static long largestMultiRead() {
+        return Math.min(spare() / 5, 1 << 30);
     }
 
     /** Estimates the heap that a transaction uses, with its request and header. */

@@ -1,10 +1,8 @@
 package dev.zkensemble.launcher;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.function.LongConsumer;
 import org.apache.zookeeper.server.NettyServerCnxnFactory;
-import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.Follower;
@@ -20,7 +18,7 @@ final class HeapLimits {
     private final QuorumPeer peer;
     private final LargeRequests requests;
     private final ThrottledLeader.Handlers handlers;
-    private final Field[] caches;
+    private final ResponseBudget responses = new ResponseBudget();
     private volatile LocalBacklog backlog;
 
     /** The self-test calls this too, so it looks up all private fields. */
@@ -30,7 +28,7 @@ final class HeapLimits {
         requests = new LargeRequests(peer);
         try {
             handlers = new ThrottledLeader.Handlers();
-            caches = new Field[] {Internals.field(ZooKeeperServer.class, "readResponseCache"), Internals.field(ZooKeeperServer.class, "getChildrenResponseCache")};
+            NioConnections.readPayloadMethod();
             NettyConnection.bootstrapField();
         } catch (NoSuchFieldException e) {
             throw new IllegalStateException(e);
@@ -43,10 +41,10 @@ final class HeapLimits {
 
     ServerCnxnFactory limit(ServerCnxnFactory factory) {
         if (factory instanceof NioConnections) {
-            ((NioConnections) factory).limit(requests);
+            ((NioConnections) factory).limit(requests, responses);
         } else if (factory instanceof NettyServerCnxnFactory) {
             try {
-                NettyConnection.install((NettyServerCnxnFactory) factory, requests);
+                NettyConnection.install((NettyServerCnxnFactory) factory, requests, responses);
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(e);
             }
@@ -70,13 +68,10 @@ final class HeapLimits {
     }
 
     /** Is called with the server of a new role before it starts, and with null after it has ended. */
-    void setServer(ZooKeeperServer server) throws IllegalAccessException {
+    void setServer(ZooKeeperServer server) {
         requests.setServer(server);
         if (server != null) {
             voters.setOwnId(server.getServerId());
-            for (Field cache : caches) {
-                cache.set(server, new BoundedResponses(((ResponseCache) cache.get(server)).getCacheSize(), cache.getName()));
-            }
         }
     }
 

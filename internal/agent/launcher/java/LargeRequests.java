@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.jute.BinaryInputArchive;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
@@ -52,11 +51,6 @@ final class LargeRequests {
         Thread thread = new Thread(this::admitInOrder, "LargeRequests");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    /** ZooKeeper itself rejects a length above jute.maxbuffer. */
-    static boolean isLarge(int size) {
-        return size > HeapBudget.LARGE && size <= BinaryInputArchive.maxBuffer;
     }
 
     /** Makes the server of a new role count the bytes of its large requests. It rejects some only if the user has configured that. */

@@ -26,6 +26,9 @@ final class Linkage {
     /** Classes of ZooKeeper, each with the overridden methods that it must call. A new overload would bypass the launcher. */
     private static final String[][] CALLERS = {
         {"DataTree", "createNode", "deleteNode", "setData", "setACL"},
+        {"NIOServerCnxn", "sendResponse", "sendBuffer"},
+        {"NettyServerCnxn", "sendBuffer", "close"},
+        {"ServerCnxn", "sendResponse", "enableRecv", "disableRecv"},
         {"SyncRequestProcessor", "append", "commit", "rollLog", "getTxnCount", "getTxnSize"},
         {"ZooKeeperServer", "processTxn", "addCommittedProposal", "fastForwardDataBase", "setupRequestProcessors"},
         {"persistence.FileSnap", "serializeZxidDigest", "deserializeZxidDigest"},

@@ -1,22 +1,41 @@
 package dev.zkensemble.launcher;
 
-import java.io.EOFException;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.jute.Record;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.server.LauncherConnection;
 import org.apache.zookeeper.server.NIOServerCnxn;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Applies {@link LargeRequests} to the connections of a server without client TLS. ZooKeeper creates it by name. */
+/** Gives each connection of a server without client TLS a {@link RequestReader} and a {@link ResponseQueue}. ZooKeeper creates it by name. */
 public final class NioConnections extends NIOServerCnxnFactory {
-    /** For each thread, Java keeps a direct buffer of the size of its largest read. */
-    private static final int READ_SIZE = 128 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(NIOServerCnxn.class);
+    /** A connection that must wait keeps what it has read beyond the current request. */
+    private static final int READ_AHEAD = 4 << 10;
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(64 << 10));
 
-    private volatile LargeRequests requests;
+    private final Method readPayload = readPayloadMethod();
+    /** Submits requests that were read earlier, for which the selector reports nothing. */
+    private final Executor resumer = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "DelayedRequests");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile LargeRequests large;
+    private volatile ResponseBudget budget;
 
     /** Replaces ZooKeeper's default factory, but no other. */
     static void install() {
@@ -26,8 +45,20 @@ public final class NioConnections extends NIOServerCnxnFactory {
         }
     }
 
-    void limit(LargeRequests requests) {
-        this.requests = requests;
+    /** The method submits the request in incomingBuffer, if that is full. */
+    static Method readPayloadMethod() {
+        try {
+            Method method = NIOServerCnxn.class.getDeclaredMethod("readPayload");
+            method.setAccessible(true);
+            return method;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    void limit(LargeRequests large, ResponseBudget budget) {
+        this.large = large;
+        this.budget = budget;
     }
 
     @Override
@@ -41,80 +72,135 @@ public final class NioConnections extends NIOServerCnxnFactory {
         return super.removeCnxn(connection);
     }
 
-    private final class Connection extends LauncherConnection {
+    private final class Connection extends LauncherConnection implements ClientConnection {
         private final SocketChannel socket;
-        /** ZooKeeper reads the length of each request into the same buffer. */
-        private final ByteBuffer length = incomingBuffer;
-        private volatile LargeRequests.Ticket ticket;
+        private final ResponseQueue responses = new ResponseQueue(this, this, budget);
+        private final RequestReader requests = new RequestReader(this, this, responses, large);
+        private final AtomicBoolean resuming = new AtomicBoolean();
 
         Connection(ZooKeeperServer server, SocketChannel socket, SelectionKey key, SelectorThread selector) throws IOException {
             super(server, socket, key, NioConnections.this, selector);
             this.socket = socket;
         }
 
+        /** ZooKeeper itself handles the first packet, which is a connect request or a four-letter word, and the end of the input. */
         @Override
         protected void doIO(SelectionKey key) throws InterruptedException {
             try {
-                if (getSessionId() == 0 || !key.isReadable()) {
-                    super.doIO(key);
-                } else if (readAhead()) {
-                    super.doIO(key);
-                    release();
+                if (key.isReadable() && (getSessionId() == 0 || !read())) {
+                    synchronized (requests) { // deliver uses the same incomingBuffer
+                        super.doIO(key);
+                    }
                 } else if (key.isWritable()) {
-                    handleWrite(key);
+                    write();
                 }
-            } catch (IOException | CancelledKeyException e) {
-                close(DisconnectReason.IO_EXCEPTION);
-            }
-            if (isStale()) {
-                release(); // another thread may have closed the connection before it had the ticket
+            } catch (CancelledKeyException e) {
+                close(DisconnectReason.CANCELLED_KEY_EXCEPTION);
+            } catch (IOException e) {
+                fail(e);
             }
         }
 
-        /** Reads a request's length, and the content of a large request. It reports whether ZooKeeper can continue. */
-        private boolean readAhead() throws IOException {
-            LargeRequests.Ticket current = ticket;
-            if (current == null) {
-                if (incomingBuffer != length || socket.read(length) < 0) {
-                    return true;
-                }
-                if (length.hasRemaining() || !LargeRequests.isLarge(length.getInt(0))) {
-                    return !length.hasRemaining();
-                }
-                current = requests.enter(length.getInt(0), this::enableRecv);
-                ticket = current;
+        private boolean read() throws IOException {
+            if (!requests.wantsInput()) {
+                return true;
             }
-            if (!current.isAdmitted()) {
-                disableRecv(false); // each response enables it again
-                if (!current.isAdmitted()) {
-                    return false;
-                }
-                enableRecv();
+            ByteBuffer buffer = BUFFER.get();
+            buffer.clear().limit(Math.min(buffer.capacity(), READ_AHEAD + requests.missing()));
+            if (socket.read(buffer) < 0) {
+                return false;
             }
-            return readContent();
+            buffer.flip();
+            requests.read(buffer);
+            return true;
         }
 
-        private boolean readContent() throws IOException {
-            if (incomingBuffer == length) {
-                incomingBuffer = ByteBuffer.allocate(length.getInt(0));
+        private void write() throws IOException {
+            ByteBuffer buffer = BUFFER.get();
+            buffer.clear();
+            responses.peek(buffer);
+            buffer.flip();
+            for (int packets = responses.remove(socket.write(buffer)); packets > 0; packets--) {
+                packetSent();
             }
-            int count;
-            do {
-                incomingBuffer.limit(incomingBuffer.position() + Math.min(incomingBuffer.remaining(), READ_SIZE));
-                count = socket.read(incomingBuffer);
-                incomingBuffer.limit(incomingBuffer.capacity());
-            } while (count > 0 && incomingBuffer.hasRemaining());
-            if (count < 0) {
-                throw new EOFException();
+            if (responses.isFinished()) {
+                close(DisconnectReason.CLIENT_CLOSED_CONNECTION);
+            } else if (buffer.position() > 0) {
+                requests.sent();
             }
-            return !incomingBuffer.hasRemaining();
+        }
+
+        private void fail(IOException cause) {
+            if (!isStale()) {
+                LOG.warn("Close of session 0x{} at {}: {}", Long.toHexString(getSessionId()), getRemoteSocketAddress(), cause.toString());
+            }
+            close(DisconnectReason.IO_EXCEPTION);
+        }
+
+        @Override
+        public int getInterestOps() {
+            return !isSelectable() ? 0 : (requests.wantsInput() ? SelectionKey.OP_READ : 0) | (responses.isEmpty() ? 0 : SelectionKey.OP_WRITE);
+        }
+
+        @Override
+        public void disableRecv(boolean wait) {
+            requests.throttle();
+        }
+
+        @Override
+        public void enableRecv() {
+            requests.unthrottle();
+        }
+
+        @Override
+        public int sendResponse(ReplyHeader header, Record record, String tag, String path, Stat stat, int type) {
+            int length = ResponseEncoder.isCacheable(record, path) ? super.sendResponse(header, record, tag, path, stat, type) : responses.send(header, record, path);
+            responses.answered(header);
+            return length;
+        }
+
+        @Override
+        public void sendBuffer(ByteBuffer... buffers) {
+            responses.send(buffers);
+        }
+
+        @Override
+        public void deliver(ByteBuffer request) throws IOException {
+            request.position(request.limit());
+            incomingBuffer = request;
+            try {
+                readPayload.invoke(this);
+            } catch (InvocationTargetException | IllegalAccessException e) {
+                throw new IOException(e.getCause());
+            }
+        }
+
+        @Override
+        public void startWriting() {
+            updateInterest(this);
+        }
+
+        @Override
+        public void resumeReading() {
+            if (resuming.compareAndSet(false, true)) {
+                resumer.execute(this::resume);
+            }
         }
 
         void release() {
-            LargeRequests.Ticket current = ticket;
-            if (current != null) {
-                ticket = null;
-                current.release();
+            responses.discard();
+            if (getSessionId() != 0) {
+                resumeReading(); // the reader of a closed connection frees its memory
+            }
+        }
+
+        private void resume() {
+            resuming.set(false);
+            try {
+                requests.resume();
+                updateInterest(this);
+            } catch (IOException e) {
+                fail(e);
             }
         }
     }

@@ -1,0 +1,112 @@
+package dev.zkensemble.launcher;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.zookeeper.server.ZKDatabase;
+
+/** Divides {@link HeapBudget#responses} among all connections. See docs/design/heap.md. */
+final class ResponseBudget {
+    /** A client that has read nothing for this long is stalled. It is also the longest wait for clients that do read. */
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RECOUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A stalled connection is closed first, unless another one has this many times its bytes. */
+    private static final int STALLED_WEIGHT = 16;
+
+    /** The heap that the queues use beside their shared parts. */
+    final AtomicLong unshared = new AtomicLong();
+    /** The expected size of the large responses to admitted requests. */
+    final AtomicLong reserved = new AtomicLong();
+    /** The queues that are not short. */
+    final Set<ResponseQueue> queues = ConcurrentHashMap.newKeySet();
+
+    /** The connections with a very large multiRead, of which only the first may run. */
+    private final Deque<ClientConnection> turns = new ArrayDeque<>();
+    private volatile long inTree;
+    private volatile long countedAt = System.nanoTime();
+
+    private long used() {
+        return unshared.get() + ResponsePart.sharedBytes();
+    }
+
+    /** Returns the heap that the queues add to the tree. */
+    private long bytes(ZKDatabase database) {
+        return System.nanoTime() - countedAt > RECOUNT_NANOS ? recount(database) : used() - inTree;
+    }
+
+    private long recount(ZKDatabase database) {
+        countedAt = System.nanoTime();
+        inTree = ResponsePart.bytesInTree(database);
+        return used() - inTree;
+    }
+
+    /**
+     * Reports whether a connection with so many bytes of responses may submit another request. Its allowance shrinks
+     * as the first half of the budget fills. It never reaches zero, so no connection waits for another.
+     */
+    boolean admits(long pending) {
+        return pending < HeapBudget.LARGE || pending < (HeapBudget.responses() / 2 - used() - reserved.get()) / 8;
+    }
+
+    /** Is called before an event or a large response is queued, which cannot be put off. It must not run in an I/O thread. */
+    void makeRoom(ZKDatabase database) {
+        long limit = HeapBudget.responses();
+        if (used() <= limit || bytes(database) <= limit) {
+            return;
+        }
+        long start = System.nanoTime();
+        while (bytes(database) > limit - limit / 64 && !queues.isEmpty()) {
+            ResponseQueue closed = discardWorst(database, limit - limit / 64, System.nanoTime() - start > PATIENCE_NANOS);
+            if (closed != null) {
+                closed.disconnect();
+            } else if (System.nanoTime() - start > 2 * PATIENCE_NANOS) {
+                return;
+            } else {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            }
+        }
+    }
+
+    /** The lock keeps several threads from closing more connections than necessary. */
+    private synchronized ResponseQueue discardWorst(ZKDatabase database, long target, boolean overdue) {
+        ResponseQueue worst = null;
+        long highest = 0;
+        for (ResponseQueue queue : queues) {
+            long weight = queue.size() * (queue.isStalled() ? STALLED_WEIGHT : 1);
+            if (weight > highest) {
+                worst = queue;
+                highest = weight;
+            }
+        }
+        if (worst == null || !(overdue || worst.isStalled()) || recount(database) <= target) {
+            return null;
+        }
+        worst.evict();
+        recount(database);
+        return worst;
+    }
+
+    /** If it returns false, the connection is resumed in its turn. */
+    boolean takeTurn(ClientConnection connection) {
+        synchronized (turns) {
+            if (!turns.contains(connection)) {
+                turns.add(connection);
+            }
+            return turns.element() == connection;
+        }
+    }
+
+    void endTurn(ClientConnection connection) {
+        ClientConnection next;
+        synchronized (turns) {
+            next = turns.remove(connection) ? turns.peek() : null;
+        }
+        if (next != null) {
+            next.resumeReading();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.zkensemble.launcher;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.Set;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.ZKDatabase;
+
+/** The size of the response to a request, as far as the tree shows it before the request runs. */
+final class ResponseEstimate {
+    /** A request begins with its xid and type. */
+    static final int REQUEST_HEADER = 8;
+    private static final int SAMPLED_NAMES = 8;
+    /** ZooKeeper can count a session's ephemeral znodes only by copying their set. */
+    private static final int EPHEMERALS = 256 << 10;
+    /** The objects of one operation in a multiRead and of its result. */
+    private static final int OPERATION = 4 * HeapBudget.OBJECT;
+    private static final int THREADS = Runtime.getRuntime().availableProcessors();
+
+    final int xid;
+    long bytes;
+    /** The events that precede the response are a part of it. */
+    boolean setsWatches;
+    /** ZooKeeper copies all results of a multiRead, and its threads must not do that for several very large ones at once. */
+    boolean runsAlone;
+    boolean refused;
+    /** The number of operations in a multiRead. */
+    int operations;
+
+    ResponseEstimate(ByteBuffer request, ZKDatabase database) {
+        ByteBuffer input = request.duplicate();
+        xid = input.getInt();
+        int type = input.getInt();
+        try {
+            if (type == OpCode.multiRead) {
+                addOperations(input, database);
+            } else if (type == OpCode.setWatches || type == OpCode.setWatches2) {
+                setsWatches = true;
+                bytes = HeapBudget.LARGE + 4L * input.remaining();
+            } else if (type == OpCode.getEphemerals) {
+                bytes = EPHEMERALS;
+            } else if (type == OpCode.getData || type == OpCode.getChildren || type == OpCode.getChildren2 || type == OpCode.getACL) {
+                bytes = sizeOf(type, input, database);
+            }
+        } catch (RuntimeException e) {
+            // The request is malformed, or the znode's ACL was just removed. ZooKeeper answers with an error.
+        }
+        refused = type == OpCode.multiRead && bytes > HeapBudget.largestMultiRead();
+        runsAlone = type == OpCode.multiRead && !refused && bytes > HeapBudget.largestMultiRead() / 4 / THREADS;
+        bytes = refused ? 0 : bytes;
+    }
+
+    boolean needsReservation() {
+        return bytes > HeapBudget.LARGE || runsAlone || refused;
+    }
+
+    /** Returns a multiRead without operations, so that the error keeps its place among the responses. */
+    ByteBuffer emptyRequest() {
+        return ByteBuffer.wrap(ByteBuffer.allocate(REQUEST_HEADER + 9).putInt(xid).putInt(OpCode.multiRead).putInt(-1).put((byte) 1).putInt(-1).array());
+    }
+
+    /** Each operation has a type, a flag for the end of the list, an error code, a path and a flag for a watch. */
+    private void addOperations(ByteBuffer input, ZKDatabase database) {
+        for (int type = input.getInt(); input.get() == 0; type = input.getInt()) {
+            input.getInt();
+            bytes += OPERATION + sizeOf(type, input, database);
+            operations++;
+            input.get();
+        }
+    }
+
+    private static long sizeOf(int type, ByteBuffer input, ZKDatabase database) {
+        int length = input.getInt();
+        if (length < 0 || length > input.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        DataNode node = database.getNode(new String(input.array(), input.position(), length, StandardCharsets.UTF_8));
+        input.position(input.position() + length);
+        if (node == null) {
+            return 0;
+        }
+        if (type == OpCode.getData) {
+            byte[] data = node.getData();
+            return data == null ? 0 : data.length;
+        }
+        if (type != OpCode.getACL) {
+            return sizeOfListing(node);
+        }
+        long size = 0;
+        for (ACL entry : database.aclForNode(node)) {
+            size += 3 * Integer.BYTES + entry.getId().getScheme().length() + entry.getId().getId().length();
+        }
+        return size;
+    }
+
+    /** Each name has a length in the response, and a reference in ZooKeeper's copy of the list. */
+    private static long sizeOfListing(DataNode node) {
+        synchronized (node) {
+            Set<String> children = node.getChildren();
+            int sampled = Math.min(children.size(), SAMPLED_NAMES);
+            long size = 0;
+            Iterator<String> names = children.iterator();
+            for (int i = 0; i < sampled; i++) {
+                size += 2 * Integer.BYTES + names.next().length();
+            }
+            return sampled == 0 ? 0 : size * children.size() / sampled;
+        }
+    }
+}
