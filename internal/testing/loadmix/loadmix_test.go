@@ -60,7 +60,7 @@ func TestOnlyGrowthNearALimitMayBeRefused(t *testing.T) {
 		used, owned int
 		correct     bool
 	}{
-		"a full tree":    {growth, 70, 0, true},
+		"a full tree":    {growth, 80, 0, true},
 		"a full session": {growth, 10, fullSession, true},
 		"half a tree":    {growth, 50, fullSession / 2, false},
 		"a delete":       {remove("/a", 10), 90, 0, false},

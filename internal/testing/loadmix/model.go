@@ -16,7 +16,7 @@ const (
 	// region is G1's unit at the default heap. An array of more than half a region occupies a whole one.
 	region = 1 << 20
 	// fullPercent is the least share of the heap that the data must use for a refusal to be correct.
-	fullPercent = 65
+	fullPercent = 70
 	// fullSession is the same for the ephemeral paths of one session: three quarters of the default record limit.
 	fullSession = (17 << 20) * 3 / 4
 )
