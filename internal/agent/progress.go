@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,8 +15,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/progress"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
+
+// busyLeaderTimeout allows for an agent whose CPU the server takes.
+const busyLeaderTimeout = 3 * time.Second
 
 // checkProgress returns the stall for which the operator has requested a restart, or nil when the context ends.
 func (a *Agent) checkProgress(ctx context.Context, probed *probe.Member, properties zkconfig.Properties) *agentapi.Diagnosis {
@@ -24,13 +29,14 @@ func (a *Agent) checkProgress(ctx context.Context, probed *probe.Member, propert
 	}
 	pid, catchUp := int(a.pid.Load()), &catchup.Detector{QuorumPorts: []int{agentapi.QuorumPort, agentapi.HandoverPort}}
 	saved := prepare.Saved(a.DataDir)
+	peers := func() []zkconfig.Server {
+		return slices.DeleteFunc(a.Voters(), func(s zkconfig.Server) bool { return s.ID == a.serverID() })
+	}
 	server := progress.Server{
 		Addr: a.clientAddr, Client: a.localClient(), PID: pid, StateDir: a.StateDir, Logf: logf,
 		SyncLimit: ticks(properties, "syncLimit"), InitLimit: ticks(properties, "initLimit"), ObserverLogs: a.observerLogs(properties),
-		Peers: func() []zkconfig.Server {
-			return slices.DeleteFunc(a.Voters(), func(s zkconfig.Server) bool { return s.ID == a.serverID() })
-		},
-		Voters: func() int { return len(a.Voters()) },
+		Peers: peers, Voters: func() int { return len(a.Voters()) },
+		LeaderBusy: func(ctx context.Context) bool { return a.anyBusyLeader(ctx, peers()) },
 		Explained: func() bool {
 			served, _ := probed.LastServed()
 			fault := a.health.current.Load()
@@ -48,6 +54,26 @@ func (a *Agent) checkProgress(ctx context.Context, probed *probe.Member, propert
 		server.DataFile = filepath.Join(a.DataDir, "myid")
 	}
 	return a.progress.Run(ctx, server)
+}
+
+// anyBusyLeader asks the agents of some voters, which listen on the same port as this one.
+func (a *Agent) anyBusyLeader(ctx context.Context, voters []zkconfig.Server) bool {
+	ctx, cancel := context.WithTimeout(ctx, busyLeaderTimeout)
+	defer cancel()
+	_, port, _ := net.SplitHostPort(a.probeAddr) // the agent listens there
+	answers := make(chan bool, len(voters))
+	for _, voter := range voters {
+		go func() {
+			peer, err := zkclient.AskAgent(ctx, net.JoinHostPort(voter.Addresses[0].Host, port))
+			answers <- err == nil && peer.ID == voter.ID && peer.Progress.BusyLeader
+		}()
+	}
+	for range voters {
+		if <-answers {
+			return true
+		}
+	}
+	return false
 }
 
 // observerLogs is false if any setting may turn off an observer's transaction log.

@@ -19,6 +19,8 @@ type Progress struct {
 	Committed bool `json:"committed,omitempty"`
 	// Delayed means that the server has made no progress for some seconds, and is not stalled yet.
 	Delayed bool `json:"delayed,omitempty"`
+	// BusyLeader means that the server leads, and that writes wait while it applies a large transaction or a backlog.
+	BusyLeader bool `json:"busyLeader,omitempty"`
 	// Slow describes a server that makes progress slowly.
 	Slow string `json:"slow,omitempty"`
 	// Stall is zero unless the server has made no progress for the whole limit.

@@ -42,6 +42,8 @@ type Server struct {
 	Peers func() []zkconfig.Server
 	// Voters returns the number of voters, or 0 if it is unknown.
 	Voters func() int
+	// LeaderBusy reports whether another voter's agent reports [agentapi.Progress.BusyLeader].
+	LeaderBusy func(context.Context) bool
 	// Explained reports whether a server that does not serve is loading, synchronizing or has a known fault.
 	Explained func() bool
 	Logf      func(format string, args ...any)
@@ -109,7 +111,7 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	m.server, m.tracker, m.updated = server, newTracker(), time.Now()
 	m.mu.Unlock()
 	// Each of these can block.
-	for _, sample := range []func(context.Context){m.queryStatus, m.queryTLSPort, m.sendRequests, m.watchQueues, m.watchProcess, m.touchDataVolume, m.connectToPeers} {
+	for _, sample := range []func(context.Context){m.queryStatus, m.queryTLSPort, m.sendRequests, m.watchQueues, m.watchLeader, m.watchProcess, m.touchDataVolume, m.connectToPeers} {
 		go sample(ctx)
 	}
 	j := &evaluator{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
@@ -144,7 +146,7 @@ func (j *evaluator) evaluate(ctx context.Context) (v verdict) {
 	})
 	limit := j.server.limit()
 	v.serving, v.Logging, v.Delayed = t.status.Serving(), t.logging(), waited >= delayedAfter && waited < limit
-	v.Committed = t.committed
+	v.Committed, v.BusyLeader = t.committed, t.busyLeader()
 	v.Slow = j.causes.sample(waited >= delayedAfter, v.serving && latency >= slowLatency/2, v.serving && waited < limit)
 	j.backoff.observe(v.serving && waited < delayedAfter, time.Now())
 	if v.serving && waited >= limit-probeLead {

@@ -99,58 +99,7 @@ func (m *Monitor) complete(request func() error) bool {
 			t.excuseRequests() // no heartbeat could be sent meanwhile
 		}
 		delete(t.due, requests)
+		t.completed = t.now
 	})
 	return true
-}
-
-// queueTimes are the summaries in mntr that show how long completed requests have waited.
-// Each has the average from which it shows an overload.
-var queueTimes = map[string]time.Duration{
-	"readlatency": slowLatency, "updatelatency": slowLatency, "prep_processor_queue_time_ms": slowLatency, lag: delayedAfter,
-}
-
-// lag is the age of applied transactions. It depends on the leader's clock, so it counts only for
-// an observer, which no leader waits for or drops.
-const lag = "propagation_latency"
-
-// watchQueues looks for other clients' progress while the agent's request waits.
-func (m *Monitor) watchQueues(ctx context.Context) {
-	keys := map[string]bool{}
-	for name := range queueTimes {
-		keys["zk_cnt_"+name], keys["zk_sum_"+name] = true, true
-	}
-	var before map[string]float64
-	for waiting := false; sleep(ctx, 2*interval); {
-		m.track(func(t *tracker) {
-			keys["zk_cnt_"+lag] = t.status.Mode == "observer"
-			stillWaiting := waiting && t.pending(requests)
-			waiting = t.status.Serving() && (t.waited(requests) >= slowLatency || stillWaiting)
-		})
-		if !waiting {
-			before = nil
-			continue
-		}
-		query, cancel := context.WithTimeout(ctx, m.server.limit())
-		after, err := fourletter.Measure(query, m.server.Addr, keys)
-		cancel()
-		if err != nil {
-			continue
-		}
-		if before != nil && queuesMove(before, after) {
-			m.track((*tracker).excuseRequests)
-		}
-		before = after
-	}
-}
-
-// queuesMove reports whether writes have completed, or requests that had waited. Fast reads prove
-// nothing, because they overtake a write that is stuck.
-func queuesMove(before, after map[string]float64) bool {
-	grown := func(key string) float64 { return after[key] - before[key] }
-	for name, slow := range queueTimes {
-		if count := grown("zk_cnt_" + name); count > 0 && grown("zk_sum_"+name)/count >= float64(slow.Milliseconds()) {
-			return true
-		}
-	}
-	return grown("zk_cnt_updatelatency") > 0
 }

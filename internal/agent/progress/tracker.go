@@ -34,6 +34,8 @@ const (
 	delayedAfter = 5 * time.Second
 	// slowLatency is the latency from which a response shows that the server is overloaded.
 	slowLatency = time.Second
+	// busyLimit is how long large transactions can explain that none of the agent's requests completes.
+	busyLimit = 10 * time.Minute
 )
 
 // tracker knows since when each kind of work is due. It does no I/O, and is not safe for concurrent use.
@@ -47,6 +49,8 @@ type tracker struct {
 	position  string            // in the transaction log
 	logged    time.Duration     // when that last changed
 	deleted   string            // see [Monitor.DeletedLog]
+	completed time.Duration     // when the agent's last request completed, or the role changed
+	busyUntil time.Duration     // see [agentapi.Progress.BusyLeader]
 	queries   map[int]time.Duration
 	lastQuery int // the newest one that was answered
 
@@ -89,6 +93,19 @@ func (t *tracker) excuse(checks ...check) {
 // excuseRequests is called when the agent's requests are behind others, or cannot be sent.
 func (t *tracker) excuseRequests() { t.excuse(requests, commits, logWrites) }
 
+// excuseBusy is called when a request waits for large transactions, which this server or else its leader applies.
+func (t *tracker) excuseBusy(here bool) {
+	if t.now-t.completed >= busyLimit {
+		return
+	}
+	t.excuseRequests()
+	if here {
+		t.busyUntil = t.now + 2*delayedAfter // a busy server also responds slowly to the next query
+	}
+}
+
+func (t *tracker) busyLeader() bool { return t.leads() && t.now < t.busyUntil }
+
 // answered records the response to a query. A slow response explains the queries that still wait. A fast
 // one does not, because only one of several network threads may be stuck.
 func (t *tracker) answered(query int, status fourletter.Status) {
@@ -107,7 +124,7 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 		t.excuse(slices.Collect(maps.Keys(t.due))...)
 		clear(t.queries)
 		t.due[commits], t.due[logWrites], t.logged, t.unreachable = t.now+heartbeat, t.now+heartbeat, t.now, nil
-		t.due[joining], t.committed = t.now, false
+		t.due[joining], t.committed, t.completed = t.now, false, t.now
 	case status.Zxid > t.status.Zxid:
 		t.due[commits], t.committed = t.now+heartbeat, true
 	default:
