@@ -28,6 +28,7 @@ type health struct {
 	truncated   truncatedLog
 	election    closedPort
 	current     atomic.Pointer[agentapi.Diagnosis] // of this container's server
+	exhaustion  atomic.Pointer[string]
 	lastFailure atomic.Pointer[agentapi.Failure]
 }
 
@@ -39,6 +40,7 @@ func (a *Agent) reportHealth(probed *probe.Member, state *agentapi.State) {
 	memory := readMemory()
 	state.Usage.Memory, state.Usage.MemoryLimit = memory.Used, memory.Limit
 	state.Usage.HeapLive, state.Usage.HeapMax = a.health.heap.Estimate()
+	state.Exhaustion = a.exhaustion()
 	state.LastFailure, state.Tree = a.health.lastFailure.Load(), a.launcher.TreeUsage()
 	state.DeletedFiles, state.RefusedClient = a.deletedFiles(), a.launcher.RefusedClient()
 
@@ -49,6 +51,17 @@ func (a *Agent) reportHealth(probed *probe.Member, state *agentapi.State) {
 	} else {
 		state.Diagnosis = cmp.Or(a.health.current.Load(), state.Diagnosis)
 	}
+}
+
+// exhaustion describes an exhausted heap, or returns "". It keeps its first text, because each change is a write to the API server.
+func (a *Agent) exhaustion() string {
+	if !a.health.heap.Exhausted() {
+		a.health.exhaustion.Store(nil)
+		return ""
+	}
+	text := cmp.Or(a.health.exhaustion.Load(), new(diagnose.WithTreeUsage(diagnose.Exhaustion(), a.launcher.TreeUsage()).Message))
+	a.health.exhaustion.Store(text)
+	return *text
 }
 
 func readMemory() cgroup.Memory { return cgroup.ReadMemory(os.DirFS("/")) }

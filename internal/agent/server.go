@@ -56,6 +56,9 @@ func (a *Agent) superviseServer(
 	watched := make(chan *agentapi.Diagnosis, 2)
 	go func() {
 		if stall := a.checkProgress(running, probed, properties); stall != nil {
+			if a.health.heap.Exhausted() {
+				*stall = diagnose.Exhaustion()
+			}
 			watched <- stall
 			cancel()
 		}

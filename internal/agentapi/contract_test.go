@@ -190,7 +190,7 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 	}
 	long := strings.Repeat("x", most+1)
 	answer := agentapi.State{
-		ID: -1, PodUID: long, Phase: agentapi.Phase(long), Waiting: long, ConfigVersion: long, List: agentapi.Source(long),
+		ID: -1, PodUID: long, Exhaustion: long, Phase: agentapi.Phase(long), Waiting: long, ConfigVersion: long, List: agentapi.Source(long),
 		MovedAside: slices.Repeat([]string{long}, list+1), Client: &agentapi.ClientCertificate{Problem: long}, Credentials: long,
 		Disk: &agentapi.Disk{Last: long, Problem: long, Voters: make([]int64, 1000)}, Diagnosis: &agentapi.Diagnosis{Reason: agentapi.Reason(long), Message: long},
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(long), Message: long}},
@@ -212,7 +212,7 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 	}
 	short := strings.Repeat("x", most)
 	want := &agentapi.State{
-		ID: -1, PodUID: short, Phase: agentapi.Phase(short), Waiting: short, ConfigVersion: short, List: agentapi.Source(short),
+		ID: -1, PodUID: short, Exhaustion: short, Phase: agentapi.Phase(short), Waiting: short, ConfigVersion: short, List: agentapi.Source(short),
 		MovedAside: slices.Repeat([]string{short}, list), Client: &agentapi.ClientCertificate{Problem: short}, Credentials: short,
 		Disk: &agentapi.Disk{Last: short, Problem: short, Voters: make([]int64, 2*list)}, Diagnosis: &agentapi.Diagnosis{Reason: agentapi.Reason(short), Message: short},
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(short), Message: short}},
@@ -228,14 +228,14 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	texts := func(s *agentapi.State) int {
-		return len(s.PodUID) + len(s.Phase) + len(s.Waiting) + len(s.ConfigVersion) + len(s.List) + len(strings.Join(s.MovedAside, "")) +
+		return len(s.PodUID) + len(s.Exhaustion) + len(s.Phase) + len(s.Waiting) + len(s.ConfigVersion) + len(s.List) + len(strings.Join(s.MovedAside, "")) +
 			len(s.Client.Problem) + len(s.Credentials) + len(s.Disk.Last) + len(s.Disk.Problem) + len(s.Diagnosis.Reason) + len(s.Diagnosis.Message) +
 			len(s.LastFailure.Reason) + len(s.LastFailure.Message) + len(s.Repair.Phase) + len(s.Repair.Reason) + len(s.Repair.Nonce) +
 			len(s.Consistency.Digests) + len(s.Consistency.Defect) + len(s.Consistency.LostACL) + len(s.Replay.Reason) + len(s.Tree.ChildList.Path) + len(s.Tree.Counter.Path) +
 			len(s.Access.Problem) + len(s.Progress.Slow) + len(s.Progress.Stall.Message) + len(s.Progress.Stall.Nonce) +
 			len(s.DeletedFiles.File) + len(s.DeletedFiles.Problem) + len(s.RefusedClient.Address)
 	}
-	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 31 || texts(got) != (29+list)*most {
+	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 32 || texts(got) != (30+list)*most {
 		t.Errorf("of %d fields the texts have %d characters: each must be bounded, and be here", fields, texts(got))
 	}
 	for _, garbage := range []string{"", "null and void", `{"id": "one"}`, `{"movedAside": "x"}`, `[]`} {

@@ -21,7 +21,7 @@ const (
 	InconsistentEpoch Reason = "InconsistentEpoch"
 	// RecordTooLarge means that a transaction or a znode exceeds jute.maxbuffer and its extra size.
 	RecordTooLarge Reason = "RecordTooLarge"
-	// HeapExhausted means that the JVM threw OutOfMemoryError.
+	// HeapExhausted means that the JVM threw OutOfMemoryError, or does little else than collect a full heap.
 	HeapExhausted Reason = "HeapExhausted"
 	// OOMKilled means that the kernel killed the server for lack of memory.
 	OOMKilled Reason = "OOMKilled"

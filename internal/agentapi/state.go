@@ -51,6 +51,9 @@ type State struct {
 	Waiting string `json:"waiting,omitempty"`
 	// Diagnosis is why the running server does not serve, nil if it serves or the agent does not know.
 	Diagnosis *Diagnosis `json:"diagnosis,omitempty"`
+	// Exhaustion describes a running server that does little else than collect a full heap, and is empty for any other.
+	// Such a server alternates between serving, stalling and not responding, which the other fields describe.
+	Exhaustion string `json:"exhaustion,omitempty"`
 	// Blank means that the disk held no snapshot and no transaction when the
 	// agent prepared it.
 	Blank bool `json:"blank,omitempty"`
@@ -193,6 +196,7 @@ func Parse(answer []byte) (*State, error) {
 	if r := s.Repair; r != nil {
 		r.Phase, r.Reason, r.Nonce = RepairPhase(Plain(string(r.Phase))), Reason(Plain(string(r.Reason))), Plain(r.Nonce)
 	}
+	s.Exhaustion = Plain(s.Exhaustion)
 	s.Consistency.sanitize()
 	s.Replay.sanitize()
 	s.Tree.sanitize()

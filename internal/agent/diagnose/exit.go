@@ -63,7 +63,7 @@ func (s Server) heapExhausted() *agentapi.Diagnosis {
 	fix := "raise spec.pod.resources.limits.memory, and check the memory options in spec.jvm.flags"
 	switch {
 	case strings.Contains(kind, "heap"), strings.Contains(kind, "GC overhead"):
-		fix = "raise spec.pod.resources.limits.memory, and spec.jvm.heapMiB if it is set"
+		fix = raiseHeap
 	case strings.Contains(kind, "thread"):
 		fix = "raise spec.pod.resources.limits.memory, and check the node's limit on processes for each Pod"
 	}

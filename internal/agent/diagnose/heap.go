@@ -9,6 +9,13 @@ import (
 // Rough heap sizes, which only rank the causes.
 const znodeBytes, connectionBytes = 300, 8 << 10
 
+const raiseHeap = "raise spec.pod.resources.limits.memory, and spec.jvm.heapMiB if it is set"
+
+// Exhaustion is the diagnosis of a running server whose heap is exhausted.
+func Exhaustion() agentapi.Diagnosis {
+	return *diagnosis(agentapi.HeapExhausted, "the heap is full, and the server spends most of its time on garbage collection: %s", raiseHeap)
+}
+
 // WithTreeUsage adds what filled the heap to the diagnosis of an exhausted one, because more memory
 // does not fix a client that leaks. It blames nothing that was small at the server's last measurement.
 func WithTreeUsage(d agentapi.Diagnosis, u *agentapi.TreeUsage) agentapi.Diagnosis {

@@ -15,6 +15,8 @@ type Heap struct {
 	cycles  float64 // collections of the old generation
 	low     float64 // the lowest usage since the estimate was last raised
 	samples int     // since then
+
+	exhaustion exhaustion
 }
 
 const (
@@ -45,6 +47,13 @@ func (h *Heap) Estimate() (live, limit int64) {
 	return int64(h.live), int64(h.limit)
 }
 
+// Exhausted reports whether the JVM does little else than collect a nearly full heap.
+func (h *Heap) Exhausted() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.exhaustion.exhausted
+}
+
 func (h *Heap) sample(c counters) {
 	used, ok := c["sun.gc.generation.1.space.0.used"]
 	if !ok {
@@ -52,18 +61,17 @@ func (h *Heap) sample(c counters) {
 	}
 	// Collector 0 is the young one, and 1 the full one. Collector 2 pauses twice in each concurrent cycle of G1.
 	cycles := c["sun.gc.collector.1.invocations"] + float64(int64(c["sun.gc.collector.2.invocations"])/2)
-	fullEnded, fullBegan := c["sun.gc.collector.1.lastExitTime"], c["sun.gc.collector.1.lastEntryTime"]
-	if fullBegan > fullEnded {
-		return // the counters are from before the collection
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.exhaustion.sample(c); c.inFullCollection() {
+		return // the counters are from before the collection
+	}
 	h.limit = c["sun.gc.generation.1.maxCapacity"]
 	h.live, h.low, h.samples = min(h.live, used), min(h.low, used), h.samples+1
 	switch {
 	case cycles == h.cycles:
 		return
-	case fullEnded > c["sun.gc.collector.0.lastEntryTime"]: // nothing was promoted since a full collection
+	case c["sun.gc.collector.1.lastExitTime"] > c["sun.gc.collector.0.lastEntryTime"]: // nothing was promoted since a full collection
 		h.live = used
 	case h.samples >= minSamples:
 		h.live = h.low
