@@ -214,7 +214,7 @@ func replayWarnings(snap *state.Snapshot) (warnings []string) {
 		case !m.Unprotected:
 			return ""
 		case m.Report.Agent == nil || m.Report.Agent.Replay == nil:
-			return "the agent is from an earlier release; the next rolling update replaces it"
+			return "the agent is from before 0.3.0; update the member with operator 0.3.0"
 		default:
 			return m.Report.Agent.Replay.Reason
 		}
