@@ -46,7 +46,7 @@ const (
 	ReasonPodTerminating = "PodTerminating"
 	// ReasonMemberDown: The operator replaces the Pod of a member that stays down, because its template is outdated, its agent requested it, or a new Pod may help. This needs no quorum. A paused or unapproved revision reaches only Pods that never served.
 	ReasonMemberDown = "MemberDown"
-	// ReasonMemberStuck: The operator replaces an outdated Pod that does not serve, to deliver a corrected spec without a quorum, or to change quorum TLS below three voters.
+	// ReasonMemberStuck: The operator replaces an outdated Pod that does not serve, to give it more memory, to deliver a corrected spec without a quorum, or to change quorum TLS below three voters.
 	ReasonMemberStuck = "MemberStuck"
 	// ReasonRestartingServer: A running server makes no progress, or does not join a quorum. Its container restarts in the same Pod, with the same files.
 	ReasonRestartingServer = "RestartingServer"

@@ -21,9 +21,10 @@ var dnsPromises = []promise{
 		},
 	},
 	{
-		"the planner waits for DNS only in full health, and only for a name that the step depends on",
+		"the planner waits for DNS only in full health or to replace a leader that lacks memory, and only for a name that the step depends on",
 		func(t *derived, d Decision) bool {
-			return d.Reason != WaitingForDNS || (d.Action == Wait && t.healthy() && d.Members&t.Unresolved != 0 && d.Members == t.MustResolve())
+			due := t.healthy() || t.leaderMayLackMemory()
+			return d.Reason != WaitingForDNS || (d.Action == Wait && due && d.Members&t.Unresolved != 0 && d.Members == t.MustResolve())
 		},
 	},
 	{
@@ -40,7 +41,7 @@ var dnsPromises = []promise{
 			fresh.Proved, fresh.Unproved, fresh.Update.BudgetExhausted = ^Set(0), 0, [2]bool{}
 			fresh.Trees = TreesKnown
 			step := Next(&fresh)
-			return t.electors(step) == d.Members || step.Reason == MembershipUnread
+			return t.electors(step) == d.Members || step.Reason == MembershipUnread || (t.deliversMemory(step) && t.leaderMayLackMemory())
 		},
 	},
 }

@@ -58,13 +58,13 @@ var outagePromises = []promise{
 		"a running member is deleted only if it is stuck with an outdated revision",
 		func(t *derived, d Decision) bool {
 			m, _ := t.target(d)
-			return !replacesStuckPod(d) || (m.Pod == Present && m.Health == Electing && m.Idleness == Stuck && m.Revision == Outdated && !m.Kept && !t.needed(m))
+			return !t.replacesStuckPod(d) || (m.Pod == Present && m.Health == Electing && m.Idleness == Stuck && m.Revision == Outdated && !m.Kept && !t.needed(m))
 		},
 	},
 	{
 		"a stuck member is deleted only if the others commit without it, or if no member serves and no voter may be about to",
 		func(t *derived, d Decision) bool {
-			return !replacesStuckPod(d) || t.servingMajorityCommits() || (!t.anyone && !t.any(func(m Member) bool {
+			return !t.replacesStuckPod(d) || t.servingMajorityCommits() || (!t.anyone && !t.any(func(m Member) bool {
 				return t.votes(m) && m.Health != Down && (m.Health != Electing || m.Idleness == Starting)
 			}))
 		},
@@ -72,7 +72,7 @@ var outagePromises = []promise{
 	{
 		"a stuck member gets no revision with which another one does not start, or does not join a quorum",
 		func(t *derived, d Decision) bool {
-			return !replacesStuckPod(d) || !t.any(func(m Member) bool {
+			return !t.replacesStuckPod(d) || !t.any(func(m Member) bool {
 				fails := (m.Health == Down && !m.Ran) || (m.Health > Down && m.Health < Observing && (m.ShutOut || t.quorum))
 				return m.Group == Voters && t.wants(m) && (m.Pod != Present || (m.Revision == Current && fails && !corrupt(m)))
 			})
@@ -82,7 +82,7 @@ var outagePromises = []promise{
 		"a paused or unapproved update replaces only a stuck revision that never served",
 		func(t *derived, d Decision) bool {
 			m, _ := t.target(d)
-			return !replacesStuckPod(d) || suspect(m) || (!t.Update.Paused && (t.Update.Canary == 0 || t.Update.Approved))
+			return !t.replacesStuckPod(d) || suspect(m) || (!t.Update.Paused && (t.Update.Canary == 0 || t.Update.Approved))
 		},
 	},
 }
@@ -114,7 +114,9 @@ func (t *derived) yields(m Member) bool {
 	return m.Group == Voters && m.Ran && (m.VolumeFault || m.Stranded) && 2*running > t.all() && outdated
 }
 
-func replacesStuckPod(d Decision) bool { return d.Action == ReplacePod && d.Reason == MemberStuck }
+func (t *derived) replacesStuckPod(d Decision) bool {
+	return d.Action == ReplacePod && d.Reason == MemberStuck && !t.deliversMemory(d)
+}
 
 // needsNoFullHealth reports whether a decision is about a member that a majority serves without.
 func needsNoFullHealth(d Decision) bool {

@@ -18,7 +18,7 @@ type promise struct {
 // that an explorer meets.
 var promises = slices.Concat(
 	generalPromises, formationPromises, quorumPromises, foreignPromises, proofPromises, membershipPromises, rollPromises, volumePromises, donePromises, holdPromises,
-	replacementPromises, dnsPromises, repairPromises, outagePromises, consistencyPromises,
+	replacementPromises, dnsPromises, repairPromises, outagePromises, memoryPromises, consistencyPromises,
 )
 
 var explained = func() map[Reason]bool {

@@ -22,7 +22,7 @@ const (
 // The rules that need no desired object, in the order of [rules]. None changes the membership, because
 // server lines are built from the spec.
 var (
-	maintenanceWithoutQuorum = []judgement{serverStalled, putBack, memberDown, recreateFailingPod, volumeTooSmall, stuckInOutage}
+	maintenanceWithoutQuorum = []judgement{lacksMemory, serverStalled, putBack, memberDown, recreateFailingPod, volumeTooSmall, stuckInOutage}
 	maintenanceWithQuorum    = []judgement{
 		quorumMissing, foreignMember, membersRecord, differenceReported, permitRepair, stuckBesideQuorum, repairDeletesData,
 		podTerminating, votersUnderRepair, membersMissing, divergedIfRestartable, membersDiffer, resizeIfRestartable, othersUnderRepair, volumesSmall,

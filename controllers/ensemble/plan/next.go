@@ -50,6 +50,7 @@ var rules = []rule{
 	{"migration completes", migrationCompletes, "Ends a [live migration](migration.md) once the source's Pods are gone."},
 	{"life ends", lifeEnds, "Deletes the Pods of an earlier [data generation](backups.md#data-generations)."},
 	{"life begins", lifeBegins, "Starts a new data generation with one voter."},
+	{"memory lacking", lacksMemory, "Replaces one outdated Pod that [lacks memory](rolling-updates.md#members-that-lack-memory). A restart would keep its heap."},
 	{"server stalled", serverStalled, "Restarts one server that [makes no progress](health.md#progress)."},
 	{"put back", putBack, "Rolls back all but one member of an unproven revision."},
 	{"member down", memberDown, "Replaces a persistently failing Pod."},

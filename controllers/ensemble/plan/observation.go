@@ -164,6 +164,8 @@ type Member struct {
 	CutOff bool
 	// Progress says whether the server completes its work.
 	Progress Progress
+	// Memory says whether the member keeps failing for lack of memory.
+	Memory Memory
 }
 
 // Membership is what the planner needs to know of a committed configuration:

@@ -66,15 +66,18 @@ func stuckBesideQuorum(o *Observation) (Decision, bool) {
 // served is replaced first, and even while updates are held back, so that reverting the spec always works.
 // The same applies to a member that is cut off, so that a pause cannot prolong the outage of a change of quorum TLS.
 func (o *Observation) nextStuck(selected func(*Member) bool) *Member {
-	due := func(m *Member) bool {
-		h := &o.Groups[m.Group].Hold
-		return m.isStuckAndOutdated() && selected(m) && !m.Kept && !h.Changes && !h.Lags && !o.deletesLastData(m) &&
-			!o.Update.WrongVersion && !o.Update.Uncertified && !o.keepsProtectedRevision(m) && !o.mayLoseGoodData(m)
-	}
+	due := func(m *Member) bool { return m.isStuckAndOutdated() && selected(m) && o.mayGetNewest(m) }
 	if m := o.highest(func(m *Member) bool { return due(m) && (m.neverWorked() || m.CutOff) }); m != nil || o.withheld() {
 		return m
 	}
 	return o.highest(due)
+}
+
+// mayGetNewest reports whether a new Pod would get the newest revision, has no known problem with it, and keeps the data.
+func (o *Observation) mayGetNewest(m *Member) bool {
+	h := &o.Groups[m.Group].Hold
+	return !m.Kept && !h.Changes && !h.Lags && !o.deletesLastData(m) &&
+		!o.Update.WrongVersion && !o.Update.Uncertified && !o.keepsProtectedRevision(m) && !o.mayLoseGoodData(m)
 }
 
 func (m *Member) isStuckAndOutdated() bool {

@@ -31,6 +31,14 @@ func MemoryWarning(template *corev1.PodSpec, pod *corev1.Pod) string {
 	}
 }
 
+// HasMoreMemory reports whether a template gives the server more heap or memory than a Pod has.
+func HasMoreMemory(template, pod *corev1.PodSpec) bool {
+	planned, actual := serverOf(template), serverOf(pod)
+	want, _ := containerMemoryMiB(planned)
+	have, _ := containerMemoryMiB(actual)
+	return want > have || heapOf(planned) > heapOf(actual)
+}
+
 // serverOf returns the server's container, or an empty one.
 func serverOf(spec *corev1.PodSpec) *corev1.Container {
 	if i := slices.IndexFunc(spec.Containers, func(c corev1.Container) bool { return c.Name == ServerContainer }); i >= 0 {

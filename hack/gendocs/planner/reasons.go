@@ -76,7 +76,7 @@ var plannerSections = []section{
 		row("MemberDown", "The operator replaces the Pod of a member that stays down, because its template is outdated, its agent requested it, or [a new Pod may help](repair.md#recreated-pods). "+
 			"This needs no quorum. A paused or unapproved revision reaches only Pods that never served.",
 			advice+"if it repeats, run `kubectl logs POD -c zookeeper --previous`."),
-		row("MemberStuck", "The operator replaces an outdated Pod that does not serve, to [deliver a corrected spec without a quorum](repair.md#correct-the-spec-during-an-outage), or to [change quorum TLS below three voters](tls.md#fewer-than-three-voters).",
+		row("MemberStuck", "The operator replaces an outdated Pod that does not serve, to give it [more memory](../design/rolling-updates.md#members-that-lack-memory), to [deliver a corrected spec without a quorum](repair.md#correct-the-spec-during-an-outage), or to [change quorum TLS below three voters](tls.md#fewer-than-three-voters).",
 			advice+"if the outage outlasts the update, correct or revert the spec."),
 		row("RestartingServer", "A running server [makes no progress](../design/health.md#progress), or does not join a quorum. Its container restarts in the same Pod, with the same files.",
 			advice+"read the [thread dump](../troubleshooting.md#a-member-has-failed). To examine a stuck server first, set `spec.mode: Pause`."),
@@ -114,7 +114,7 @@ var plannerSections = []section{
 	}},
 	{"No quorum", `<a id="there-is-no-quorum"></a>`, []reason{
 		row("MembersUnreachable", "The operator cannot reach enough members to confirm a quorum. Clients may still be served.",
-			advice+"test a client. If it fails, check the Pods and nodes. Otherwise check NetworkPolicies, the service mesh and the operator's node. "+
+			advice+"if the message names a cause such as `HeapExhausted`, [fix that](../troubleshooting.md#a-member-has-failed). Otherwise test a client. If it fails, check the Pods and nodes. If it works, check NetworkPolicies, the service mesh and the operator's node. "+
 				"If the servers log `Too many connections from`, raise [`maxClientCnxns`](configuration.md#connection-limits)."),
 		row("QuorumLost", "Fewer than a majority of the voters are serving, so no write is accepted. This is normal for a moment during the leader election of a rolling update.",
 			advice+"fix the cause in the status, such as a failed node or a full volume. For a wrong setting or a lack of memory, [correct the spec](repair.md#correct-the-spec-during-an-outage)."),

@@ -35,9 +35,10 @@ func (ex *Executor) recordAndRestart(ctx context.Context, snap *state.Snapshot, 
 // a user or a stale cache cannot take down a second member. A member that is known to be down is deleted,
 // because an exhausted PDB would reject its eviction forever. The resource version precondition makes the
 // deletion fail if the Pod has changed since it was evaluated. A stuck member is deleted
-// too, but only if it still does not serve.
+// too, as is one that lacks memory, but only if it still does not serve.
 func (ex *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.Member) error {
-	stuck := m.Health == plan.Electing && m.Idleness == plan.Stuck
+	lacksMemory := m.Memory != plan.MemorySuffices && m.Revision == plan.Outdated && !m.Health.Serves()
+	stuck := lacksMemory || (m.Health == plan.Electing && m.Idleness == plan.Stuck)
 	if stuck {
 		if err := ex.checkStillStuck(ctx, snap, m); err != nil {
 			return err
@@ -73,12 +74,18 @@ func (ex *Executor) checkStillStuck(ctx context.Context, snap *state.Snapshot, m
 	if ex.Members == nil { // a dry run
 		return nil
 	}
-	if err := ex.checkPodsUnchanged(ctx, snap); err != nil {
+	if err := ex.checkPodsUnchanged(ctx, snap); err != nil || m.Health == plan.Down {
 		return err
 	}
 	now := state.Member{LivePod: m.LivePod}
 	now.Report = ex.Members.ThroughTunnels(snap.SuperuserPassword()).Ask(ctx, []zkclient.Target{m.Target()})[0]
-	if now.Report.Serving || !now.Responded() {
+	stuck := now.Responded() && !now.Report.Serving
+	if m.Memory != plan.MemorySuffices {
+		serves := now.Report.Serving && !state.IsStalled(&now)
+		joinedQuorum := now.ReportedProgress().Logging && !now.Report.NotServing && !m.Progress.Logging
+		stuck = (stuck || now.ReportsProblem()) && !serves && !joinedQuorum
+	}
+	if !stuck {
 		return fmt.Errorf("the server of %s: %w", m.LivePod.Name, state.ErrChanged)
 	}
 	return nil

@@ -53,7 +53,8 @@ func failureOf(snap *state.Snapshot, m *state.Member, now time.Time, events func
 		ready, _ := state.ReadyCondition(m.LivePod)
 		unready := ready.LastTransitionTime.Time
 		unreadyAgain := ready.Status == corev1.ConditionFalse && unready.After(f.Time.Add(reportDelay))
-		servedMeanwhile := previous.Health == v1alpha1.MemberHealthServing && f.Time.Equal(&previous.LastFailure.Time)
+		// A server with an exhausted heap serves from time to time without having recovered.
+		servedMeanwhile := fault.Reason != agentapi.HeapExhausted && previous.Health == v1alpha1.MemberHealthServing && f.Time.Equal(&previous.LastFailure.Time)
 		if f.Reason != string(fault.Reason) || unreadyAgain || servedMeanwhile {
 			// The node's clock may be ahead, and the result must be newer than what it replaces.
 			f.MemberFailure = memberFailure(fault, slices.MaxFunc([]time.Time{now, unready, f.Time.Add(time.Second)}, time.Time.Compare))

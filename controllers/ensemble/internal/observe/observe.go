@@ -38,6 +38,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"explain the members' failures", ob.observeFailures},
 		{"find stuck members", ob.observeIdleness},
 		{"find stalled servers", ob.observeProgress},
+		{"find members that lack memory", ob.observeMemory},
 		{"find deleted data files", ob.observeDeletedFiles},
 		{"compare the members' data", ob.observeConsistency},
 		{"find Pods of an earlier data generation", ob.observeDataGeneration},

@@ -55,6 +55,7 @@ type Caches struct {
 	history          healthHistory
 	outages          outageTracker
 	idleness         idleTracker
+	memory           state.Cache[map[types.UID]memoryRecord] // by Pod UID
 	serverRestarts   serverRestarts
 	firstEndpoints   firstEndpoints
 	configs          configMapCache
@@ -87,6 +88,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.history.Delete(ensemble)
 	c.outages.Delete(ensemble)
 	c.idleness.Delete(ensemble)
+	c.memory.Delete(ensemble)
 	c.serverRestarts.Delete(ensemble)
 	c.firstEndpoints.Delete(ensemble)
 	c.configs.Delete(ensemble)

@@ -68,6 +68,7 @@ func (h *Cluster) Turn() {
 		return // everything runs by itself
 	}
 	h.Servers.advanceRepairs()
+	h.Servers.advanceExhaustion()
 	if err := h.Kubelet.Pass(h.Context()); err != nil {
 		h.Fatalf("simulated kubelet: %v", err)
 	}

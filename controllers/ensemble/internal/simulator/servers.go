@@ -49,6 +49,8 @@ type Servers struct {
 	DNS       DNS
 	trees     Trees
 	frozen    atomic.Bool
+
+	exhaustion Exhaustion
 }
 
 // nobody is a member that never runs, so that nobody leads before the first

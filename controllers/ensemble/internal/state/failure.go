@@ -53,16 +53,24 @@ type Failure struct {
 
 // Fault returns the agent's diagnosis if it names a failure rather than progress, or the zero value.
 func (m *Member) Fault() agentapi.Diagnosis {
-	if d := m.Diagnosis(); slices.Contains(FailureReasons, d.Reason) {
+	if d := m.rootDiagnosis(); slices.Contains(FailureReasons, d.Reason) {
 		return d
 	}
 	return agentapi.Diagnosis{}
 }
 
+// rootDiagnosis prefers an exhausted heap to its effects, such as a stall or a load that does not end.
+func (m *Member) rootDiagnosis() agentapi.Diagnosis {
+	if agent := m.Report.Agent; agent != nil && agent.Exhaustion != "" {
+		return agentapi.Diagnosis{Reason: agentapi.HeapExhausted, Message: agent.Exhaustion}
+	}
+	return m.Diagnosis()
+}
+
 // Cause returns why a member is not serving: the agent's diagnosis, or else the exit from which the member has not
 // recovered. It is the zero value if neither is known.
 func (m *Member) Cause() agentapi.Diagnosis {
-	d := m.Diagnosis()
+	d := m.rootDiagnosis()
 	if specific := d.Reason != "" && d.Reason != agentapi.NotJoining; specific || !m.Failure.Unrecovered {
 		d.Message = kube.Relayed(d.Message)
 		return d

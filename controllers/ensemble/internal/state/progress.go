@@ -20,6 +20,17 @@ func IsStalled(m *Member) bool { return m.ReportedProgress().Stall.Reason == age
 // IsDelayed reports whether a server may be about to count as stalled.
 func IsDelayed(m *Member) bool { return m.ReportedProgress().Delayed }
 
+// ReportsProblem reports whether a member's own agent or server shows that the started server does not work.
+// A timeout alone does not show that, because the network can cause it.
+func (m *Member) ReportsProblem() bool {
+	agent := m.Report.Agent
+	if agent == nil || agent.Phase != agentapi.Running {
+		return false
+	}
+	waits := !m.Report.Serving && (agent.Progress.Delayed || agent.Progress.Stall.Reason != "")
+	return agent.Exhaustion != "" || m.Report.NotServing || IsStarting(m) || IsStalled(m) || waits
+}
+
 // Progresses reports whether a member's agent sees requests complete and transactions commit.
 func Progresses(m *Member) bool {
 	return m.Health.Serves() && m.ReportedProgress().Logging && m.ReportedProgress().Committed && !IsDelayed(m)

@@ -77,7 +77,7 @@ func servingMessage(snap *state.Snapshot, missing plan.Reason) string {
 // unreachableMessage describes the case in which the unreachable members could form or lead a quorum.
 func unreachableMessage(snap *state.Snapshot) string {
 	switch {
-	case !snap.AnyMember(func(m *state.Member) bool { return m.Health != plan.Unknown }):
+	case !snap.AnyMember(func(m *state.Member) bool { return m.Health != plan.Unknown || m.ReportsProblem() }):
 		return "No member can be reached from the operator"
 	case snap.Leader() != nil:
 		return syncedVotersMessage(snap) + "; " + unreachableVotersMessage(snap)

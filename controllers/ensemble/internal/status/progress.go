@@ -10,14 +10,14 @@ import (
 
 // restartingServerMessage returns the message for the RestartingServer reason.
 func restartingServerMessage(snap *state.Snapshot, d plan.Decision) string {
-	return fmt.Sprintf("Restarting %s: %s", stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Diagnosis().Message)
+	return fmt.Sprintf("Restarting %s: %s", stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Cause().Message)
 }
 
 // notServingMessage returns the message for the MembersNotServing reason. A follower that the leader has
 // dropped can still claim to serve.
 func notServingMessage(snap *state.Snapshot, _ plan.Decision) string {
 	if members := nonServingMembers(snap); members != "" {
-		return "Waiting for members to serve in sync: " + members
+		return "Waiting for members to serve in sync: " + members + approvalHint(snap)
 	}
 	return "Waiting for members to serve in sync. " + syncedVotersMessage(snap) + labelled("; without recent progress: ", podNames(snap, state.IsDelayed))
 }

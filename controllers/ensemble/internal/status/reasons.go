@@ -114,19 +114,13 @@ var Reasons = map[plan.Reason]reasonInfo{
 				"or delete it so that each member starts with the server list on its own volume", snap.MembersRecordErr)
 		}
 	}},
-	plan.MembersUnreachable: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return unreachableMessage(snap) + "; the operator is waiting. Check the Pods, and any NetworkPolicy between them and the operator"
-	}},
+	plan.MembersUnreachable: {Requeue: 2 * state.RequeueWhileChanging, Message: membersUnreachableMessage},
 	plan.QuorumLost: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		line := "The quorum is lost: " + quorumMessage(snap) + "; not serving: " + nonServingMembers(snap)
 		if first := snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.HoldsRepair(&m.Member) }); first != "" {
 			line += "; other failed members are not updated until these recover: " + first
 		}
-		u := &snap.Facts.Update
-		if waiting := snap.DescribeMembers(awaitsUpdate); waiting != "" && u.Canary > 0 && !u.Approved && snap.VoterSet != nil {
-			line += "; these members are updated after you approve the revision with " + approveCommand(snap) + ": " + waiting
-		}
-		return line + outageHint(snap)
+		return line + approvalHint(snap) + outageHint(snap)
 	}},
 	plan.NoSingleLeader: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Waiting for the members to agree on one leader" + labelled("; not serving: ", snap.DescribeMembers(state.IsStalled))
