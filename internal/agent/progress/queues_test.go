@@ -55,7 +55,7 @@ func TestRealServersReportEveryQueueMetric(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Sample(zkserver.AllReleases) {
 		t.Run(release, func(t *testing.T) {
-			reported, err := fourletter.Measure(t.Context(), zkserver.NewMember(t, release, "").Start().Addr, queueKeys())
+			reported, err := fourletter.Measure(t.Context(), zkserver.NewMember(t, release, "4lw.commands.whitelist=mntr,srvr\n").Start().Addr, queueKeys())
 			require.NoError(t, err)
 			for key := range queueKeys() {
 				if _, ok := reported[key]; !ok {
