@@ -23,7 +23,7 @@ const leakPath = "/app/leak"
 func startWithHeaps(t *testing.T, spec realSpec, heaps ...int) []*realPod {
 	t.Helper()
 	spec.properties += "tickTime=2000\nmaxSessionTimeout=90000\nsnapCount=20000\nDigestAuthenticationProvider.superDigest=" + agentapi.SuperuserDigest(password) + "\n"
-	spec.shell = `export SERVER_JVMFLAGS="-Xmx$(cat "${0%/*}/heap")m -XX:+ExitOnOutOfMemoryError -XX:-UseSerialGC -XX:+UseG1GC ` + spec.shell + `"`
+	spec.shell = `cd "${0%/*}"; export SERVER_JVMFLAGS="-Xmx$(cat heap)m -XX:+ExitOnOutOfMemoryError -XX:-UseSerialGC -XX:+UseG1GC ` + spec.shell + `"`
 	all := spec.configure(t, len(heaps))
 	for i, m := range all {
 		m.write("heap", fmt.Sprint(heaps[i]), 0o600)
@@ -205,21 +205,22 @@ func TestRealGrowthIsLimitedByTheSmallestVoter(t *testing.T) {
 func TestRealGrowthOfAnyShapeEndsBeforeTheHeap(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	for name, c := range map[string]struct {
-		heap, bytes, batch, aclEntries, atLeast int
-		flags                                   int32
-		jvm                                     string
+		heap, bytes, batch, aclEntries, followers, atLeast int
+		flags                                              int32
+		jvm                                                string
 	}{
 		"1 kB":       {heap: defaultHeap >> 20, bytes: 1000, batch: 100, atLeast: 405_000}, // see docs/design/full.md
 		"empty":      {heap: 128, batch: 500, atLeast: 300_000},
 		"Serial":     {heap: 96, bytes: 1000, batch: 100, atLeast: 50_000, jvm: "-XX:-UseG1GC -XX:+UseSerialGC"},
 		"400 kB":     {heap: 128, bytes: 400_000, batch: 1, atLeast: 190},
-		"600 kB":     {heap: 128, bytes: 600_000, batch: 1, atLeast: 95},
-		"10 MB":      {heap: defaultHeap >> 20, bytes: 10_000_000, batch: 1, atLeast: 45, jvm: "-Djute.maxbuffer=10485760"},
+		"600 kB":     {heap: 128, bytes: 600_000, batch: 1, followers: 2, atLeast: 95},
+		"10 MB":      {heap: defaultHeap >> 20, bytes: 10_000_000, batch: 1, followers: 2, atLeast: 40, jvm: "-Djute.maxbuffer=10485760"},
 		"ACLs":       {heap: 128, batch: 1, aclEntries: 100, atLeast: 5000},
 		"ephemerals": {heap: 128, batch: 500, flags: zk.FlagEphemeral, atLeast: 100_000},
 	} {
 		t.Run(name, func(t *testing.T) {
-			all := startWithHeaps(t, realSpec{release: zkserver.Newest, properties: "jute.maxbuffer.extrasize=16777216\n", shell: c.jvm}, c.heap)
+			spec := realSpec{release: zkserver.Newest, properties: "jute.maxbuffer.extrasize=16777216\n", shell: c.jvm}
+			all := startWithHeaps(t, spec, slices.Repeat([]int{c.heap}, 1+c.followers)...)
 			m, data := all[0], make([]byte, c.bytes)
 			client := zkserver.Connect(t, m.Addr, zk.WithMaxConnBufferSize(c.bytes+1<<20))
 			znodes := c.batch * untilRefused(t, 8, func(n int) error {
@@ -237,9 +238,12 @@ func TestRealGrowthOfAnyShapeEndsBeforeTheHeap(t *testing.T) {
 				t.Errorf("want at least %d znodes", c.atLeast)
 			}
 			// These writes cause a snapshot, unless the values are large.
-			require.NoError(t, testtree.Repeat(t.Context(), min(20_000, 300_000_000/(c.bytes+1)), 32, func(n int) error {
+			err := testtree.Repeat(t.Context(), min(20_000, 300_000_000/(c.bytes+1)), 32, func(n int) error {
 				return second(client.Set(leaked(n%(znodes/2)), data, -1))
-			}))
+			})
+			if err != nil {
+				t.Fatalf("%v\n%s", err, m.Tail())
+			}
 			m.awaitTree("it names the subtree", func(u *agentapi.TreeUsage) bool { return u.Data.Path == leakPath })
 			client.Close()
 			if c.flags == zk.FlagEphemeral {

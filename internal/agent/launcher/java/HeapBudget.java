@@ -40,8 +40,8 @@ final class HeapBudget {
 
     /** Returns the heap that the data may use. The rest is for the server itself, its queues, and the copies of a large request. */
     static long dataLimit() {
-        long usable = Math.max(0, HEAP - (12 << 20));
-        return usable - Math.max(usable / 8, Math.min(8L * BinaryInputArchive.maxBuffer, usable / 3));
+        long largeRequests = Math.min(16L * BinaryInputArchive.maxBuffer, HEAP / 3);
+        return Math.min((HEAP - (12 << 20)) / 8 * 7, HEAP - largeRequests);
     }
 
     /** Large requests in progress, on all servers together. The leader keeps three copies, and a multi grows much more. */

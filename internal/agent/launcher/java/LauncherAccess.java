@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.StatPersisted;
 
 /** Uses package-private fields, so this class is in ZooKeeper's package. */
 public final class LauncherAccess {
@@ -31,6 +32,13 @@ public final class LauncherAccess {
     /** Returns the distinct ACLs of a tree that no other thread changes. */
     public static Collection<List<ACL>> aclsOf(DataTree tree) {
         return tree.getReferenceCountedAclCache().aclKeyMap.keySet();
+    }
+
+    /** The caller must hold the lock of the znode. The copy shares the value, which no write changes in place. */
+    public static DataNode copyOf(DataNode node) {
+        StatPersisted stat = node.stat;
+        return new DataNode(node.data, node.acl, new StatPersisted(stat.getCzxid(), stat.getMzxid(), stat.getCtime(), stat.getMtime(),
+                stat.getVersion(), stat.getCversion(), stat.getAversion(), stat.getEphemeralOwner(), stat.getPzxid()));
     }
 
     /** Makes a leader forget the changes of the last transaction that it has prepared, as it does for a failed multi. */

@@ -25,7 +25,7 @@ final class Linkage {
     private static final String SERVER = "org.apache.zookeeper.server.";
     /** Classes of ZooKeeper, each with the overridden methods that it must call. A new overload would bypass the launcher. */
     private static final String[][] CALLERS = {
-        {"DataTree", "createNode", "deleteNode", "setData", "setACL"},
+        {"DataTree", "createNode", "deleteNode", "setData", "setACL", "serializeNodes"},
         {"NIOServerCnxn", "sendResponse", "sendBuffer"},
         {"NettyServerCnxn", "sendBuffer", "close"},
         {"ServerCnxn", "sendResponse", "enableRecv", "disableRecv"},

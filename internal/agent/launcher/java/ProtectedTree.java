@@ -1,7 +1,11 @@
 package dev.zkensemble.launcher;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +16,7 @@ import org.apache.zookeeper.KeeperException.NodeExistsException;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.LauncherAccess;
 
 /** A tree that replays transactions correctly over a snapshot that already has some of their effects. */
 final class ProtectedTree extends MeasuredTree {
@@ -25,6 +30,37 @@ final class ProtectedTree extends MeasuredTree {
         AclKeyFilter filter = new AclKeyFilter(archive, getReferenceCountedAclCache());
         super.deserialize(filter, tag);
         withoutAcl = filter.finish();
+    }
+
+    /** ZooKeeper 3.9.7 builds the paths of all children of a znode at once, which need not fit beside a full tree. */
+    @Override
+    public void serializeNodes(OutputArchive archive) throws IOException {
+        Deque<Iterator<String>> unvisited = new ArrayDeque<>();
+        unvisited.push(serializeOne(archive, ""));
+        while (!unvisited.isEmpty()) {
+            if (unvisited.element().hasNext()) {
+                unvisited.push(serializeOne(archive, unvisited.element().next()));
+            } else {
+                unvisited.pop();
+            }
+        }
+        archive.writeString("/", "path"); // marks the end
+    }
+
+    /** Writes a znode unless it was deleted meanwhile, and returns the paths of the children that it had at that moment. */
+    private Iterator<String> serializeOne(OutputArchive archive, String path) throws IOException {
+        DataNode node = getNode(path);
+        if (node == null) {
+            return Collections.emptyIterator();
+        }
+        DataNode copy;
+        String[] names;
+        synchronized (node) {
+            copy = LauncherAccess.copyOf(node);
+            names = node.getChildren().toArray(new String[0]);
+        }
+        serializeNodeData(archive, path, copy);
+        return names.length == 0 ? Collections.emptyIterator() : Arrays.stream(names).map(name -> path + "/" + name).iterator();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntConsumer;
 import org.apache.jute.BinaryInputArchive;
@@ -15,6 +16,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.txn.CreateContainerTxn;
 import org.apache.zookeeper.txn.CreateTTLTxn;
 import org.apache.zookeeper.txn.CreateTxn;
@@ -70,6 +72,7 @@ final class DataEstimate {
     private static void compareWithCopies() throws IOException {
         tree = new ProtectedTree();
         Random random = new Random(1);
+        apply(OpCode.setACL, 1, new SetACLTxn("/", OPEN, 1)); // its first ACL is in no table
         for (int step = 1; step <= 20_000; step++) {
             String path = "/" + random.nextInt(8) + (random.nextBoolean() ? "" : "/" + "\u00e9".repeat(1 + 3000 * random.nextInt(4)));
             byte[] data = random.nextBoolean() ? null : new byte[random.nextInt(100)];
@@ -83,9 +86,9 @@ final class DataEstimate {
             } else if (tree.getNode(path) == null && kind < 10) {
                 apply(OpCode.create, session, new CreateTxn(path, data, acl, path.length() > 2, -1));
             } else if (kind < 4) {
-                apply(OpCode.setACL, session, new SetACLTxn(kind == 0 ? "/" : path, acl, 1));
+                apply(OpCode.setACL, session, new SetACLTxn(path, acl, step));
             } else if (kind < 7) {
-                apply(OpCode.setData, session, new SetDataTxn(kind == 4 ? "/" : path, data, 1));
+                apply(OpCode.setData, session, new SetDataTxn(path, data, 2 * step));
             } else if (kind == 7 && step % 10 == 0) {
                 apply(OpCode.closeSession, session, null);
             } else if (MeasuredTree.childrenCost(tree.getNode(path)) == 0) {
@@ -102,6 +105,12 @@ final class DataEstimate {
         tree.serialize(BinaryOutputArchive.getArchive(snapshot), "tree");
         ProtectedTree copy = new ProtectedTree();
         copy.deserialize(BinaryInputArchive.getArchive(new ByteArrayInputStream(snapshot.toByteArray())), "tree");
+        for (Map.Entry<String, DataNode> znode : tree.znodes()) {
+            DataNode loaded = copy.getNode(znode.getKey());
+            if (!loaded.stat.equals(znode.getValue().stat) || !copy.getACL(loaded).equals(tree.getACL(znode.getValue()))) {
+                throw new AssertionError("the snapshot has changed " + znode.getKey());
+            }
+        }
         if (!describe(copy).equals(describe(tree))) {
             throw new AssertionError("the tree has " + describe(tree) + ", and its copy " + describe(copy));
         }
@@ -129,6 +138,6 @@ final class DataEstimate {
     }
 
     private static void apply(int type, long session, Record txn) {
-        tree.processTxn(new TxnHeader(session, 0, ++zxid, 0, type), txn);
+        tree.processTxn(new TxnHeader(session, 0, ++zxid, 3 * zxid, type), txn);
     }
 }
