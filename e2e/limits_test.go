@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -14,14 +13,16 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
 var _ = Describe("A transaction above jute.maxbuffer", Ordered, Label("failures", "record-too-large"), func() {
 	const extraSize = "jute.maxbuffer.extrasize"
 	var folder string
 	BeforeAll(func() { folder = pluginFolder() })
-	zk := Running("oversized", Config(map[string]string{extraSize: "1048576"})) // ZooKeeper's default
+	// The size is ZooKeeper's default. The launcher would refuse the znodes.
+	zk := Running("oversized", Config(map[string]string{extraSize: "1048576"}), func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.ReplayProtection = v1alpha1.ReplayProtectionDisabled
+	})
 
 	It("is named, and the corrected spec restores the quorum", func(ctx SpecContext) {
 		over, from := zk.Disturb("close a session with 2.5 MB of ephemeral paths", zk.Ordinals()...), time.Now()
@@ -58,7 +59,7 @@ var _ = Describe("Data that outgrows the heap", Label("failures"), func() {
 				return err
 			}
 
-			It("gives a warning first, is named, and heals with more memory", func(ctx SpecContext) {
+			It("gives a warning first, is refused, and fits with more memory", func(ctx SpecContext) {
 				before, over := zk.pods(ctx), zk.Disturb("fill the heap", zk.Ordinals()...)
 				must(zk.says(ctx, v1alpha1.ConditionResourcePressure, "False"))
 				warned := func(ctx context.Context) error {
@@ -76,34 +77,26 @@ var _ = Describe("Data that outgrows the heap", Label("failures"), func() {
 				})
 				Expect(zk.plugin(ctx, folder, "", "why", zk.Name)).To(ContainSubstring(v1alpha1.ReasonHeapPressure))
 
-				from := time.Now()
-				Expect(grow(ctx, 100_000_000/load.bytes)).NotTo(Succeed(), "100 MB more do not fit")
-				Await(ctx, time.Minute, "a server exits", zk.anyExited(from))
-				zk.expectCause(ctx, folder, from, -1, "HeapExhausted", "heapMiB")
+				Expect(grow(ctx, 100_000_000/load.bytes)).To(MatchError(ContainSubstring("api error")), "100 MB more do not fit")
+				Await(ctx, reportTimeout, "the status names the subtree and both ways out", func(ctx context.Context) error {
+					return errors.Join(
+						zk.saysWhy(ctx, v1alpha1.ConditionResourcePressure, "True", v1alpha1.ReasonHeapFull),
+						zk.mentions(ctx, `"/grown"`, "Delete znodes", "spec.jvm.heapMiB"),
+						zk.hasSeries(ctx, "member_pressure", zk.Member(zk.Leader()), v1alpha1.ReasonHeapFull),
+					)
+				})
+				must(zk.says(ctx, v1alpha1.ConditionAvailable, "True"))
+				must(zk.allUntouched(before)(ctx))
 
 				must(zk.Change(ctx, Memory(384, "640Mi")))
 				zk.AwaitHealthy(ctx, 2*rollTimeout)
 				Await(ctx, time.Minute, "the warning ends", func(ctx context.Context) error { return zk.says(ctx, v1alpha1.ConditionResourcePressure, "False") })
+				must(grow(ctx, load.first))
 				over()
-				zk.expectCause(ctx, folder, from, -1, "HeapExhausted") // it stays visible
 			}, NodeTimeout(15*time.Minute))
 		})
 	}
 })
-
-// anyExited returns nil once the watcher has seen that a member's server is gone.
-func (e *Ensemble) anyExited(from time.Time) func(context.Context) error {
-	return func(context.Context) error {
-		for _, entry := range e.Log.Entries() {
-			for _, member := range entry.View {
-				if entry.At.After(from) && member.State == history.Gone {
-					return nil
-				}
-			}
-		}
-		return fmt.Errorf("the members are %s", states(e.View()))
-	}
-}
 
 var _ = Describe("A heap of 511 MiB in a limit of 512Mi", Label("failures", "heap-near-limit"), func() {
 	It("gives a warning", func(ctx SpecContext) {

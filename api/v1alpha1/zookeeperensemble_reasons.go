@@ -210,7 +210,9 @@ const (
 	ReasonNoPressure = "NoPressure"
 	// ReasonDiskPressure: ResourcePressure is true: the files that cannot be purged need 80% of a volume, or the volume is 92% full with less than 2 GiB free.
 	ReasonDiskPressure = "DiskPressure"
-	// ReasonHeapPressure: ResourcePressure is true: live data fills 80% of the heap that can hold it.
+	// ReasonHeapFull: ResourcePressure is true: the data has reached its limit, so requests that grow it fail with APIError.
+	ReasonHeapFull = "HeapFull"
+	// ReasonHeapPressure: ResourcePressure is true: the data has reached 85% of its limit, or live objects fill 80% of the heap that can hold them.
 	ReasonHeapPressure = "HeapPressure"
 	// ReasonMemoryPressure: ResourcePressure is true: a member uses 92% of its memory limit, not counting the page cache.
 	ReasonMemoryPressure = "MemoryPressure"

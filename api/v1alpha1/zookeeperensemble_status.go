@@ -42,6 +42,12 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:items:MaxLength=1024
 	Warnings []string `json:"warnings,omitempty"`
 
+	// largestSubtree is the path of the subtree that uses the most heap. It is set while a member
+	// reports HeapPressure or HeapFull, and may be truncated.
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	LargestSubtree string `json:"largestSubtree,omitempty"`
+
 	// life is the data generation. It starts at 0 and increases with each in-place restore or
 	// recovery. A server never starts on data from an earlier generation.
 	// +optional
@@ -276,7 +282,7 @@ type MemberStatus struct {
 	Replacement string `json:"replacement,omitempty"`
 
 	// pressure lists the resources that the member is running out of, separated by commas:
-	// DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
+	// HeapFull, DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	Pressure string `json:"pressure,omitempty"`

@@ -238,6 +238,9 @@ func TestAlerts(t *testing.T) {
 		"heap and memory are running out": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			s.Members[0].Pressure = "HeapPressure,MemoryPressure"
 		}, []string{"ZooKeeperHeapPressure", "ZooKeeperMemoryPressure"}},
+		"the ensemble is full": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+			s.Members[0].Pressure, s.Members[1].Pressure, s.LargestSubtree = "HeapFull", "HeapFull", "/leak"
+		}, []string{"ZooKeeperHeapFull"}},
 		"watches are filling a heap": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			s.Members[0].Pressure = "WatchPressure"
 		}, []string{"ZooKeeperWatchPressure"}},

@@ -27,7 +27,7 @@ func TestEveryMetricIsExported(t *testing.T) {
 	e.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsSpecified}}
 	e.Status.TLS.CertificateExpires, e.Status.TLS.CertificateRenewBy = new(metav1.Now()), new(metav1.Now())
 	e.Status.Members = []v1alpha1.MemberStatus{{
-		Pod: "zk-0", Repair: "Syncing", Pressure: v1alpha1.ReasonHeapPressure, LastFailure: v1alpha1.MemberFailure{Reason: "CorruptLog", Time: metav1.Now()},
+		Pod: "zk-0", Repair: "Syncing", Pressure: v1alpha1.ReasonHeapFull, LastFailure: v1alpha1.MemberFailure{Reason: "CorruptLog", Time: metav1.Now()},
 	}}
 	exported := scrape(t, cached{ensemble: e})
 	for _, description := range Descriptions() {

@@ -196,7 +196,7 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(long), Message: long}},
 		Repair:      &agentapi.Repair{Phase: agentapi.RepairPhase(long), Reason: agentapi.Reason(long), Nonce: long},
 		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(long), Defect: long, LostACL: long}, Replay: &agentapi.Replay{Reason: long},
-		Access: agentapi.Access{Problem: long}, Tree: &agentapi.TreeUsage{ChildList: agentapi.Largest{Path: long}, Counter: agentapi.Largest{Path: long}},
+		Access: agentapi.Access{Problem: long}, Tree: &agentapi.TreeUsage{Data: agentapi.Largest{Path: long}, ChildList: agentapi.Largest{Path: long}, Counter: agentapi.Largest{Path: long}},
 		DeletedFiles: agentapi.DeletedFiles{File: long, Problem: long}, RefusedClient: agentapi.RefusedClient{Address: long},
 		Progress: agentapi.Progress{Slow: long, Stall: agentapi.Stall{
 			Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: long}, Nonce: long, Unreachable: make([]int64, 1000),
@@ -218,7 +218,7 @@ func TestAgentResponsesAreSanitized(t *testing.T) {
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(short), Message: short}},
 		Repair:      &agentapi.Repair{Phase: agentapi.RepairPhase(short), Reason: agentapi.Reason(short), Nonce: short},
 		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(short), Defect: short, LostACL: short}, Replay: &agentapi.Replay{Reason: short},
-		Access: agentapi.Access{Problem: short}, Tree: &agentapi.TreeUsage{ChildList: agentapi.Largest{Path: short}, Counter: agentapi.Largest{Path: short}},
+		Access: agentapi.Access{Problem: short}, Tree: &agentapi.TreeUsage{Data: agentapi.Largest{Path: short}, ChildList: agentapi.Largest{Path: short}, Counter: agentapi.Largest{Path: short}},
 		DeletedFiles: agentapi.DeletedFiles{File: short, Problem: short}, RefusedClient: agentapi.RefusedClient{Address: short},
 		Progress: agentapi.Progress{Slow: short, Stall: agentapi.Stall{
 			Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: short}, Nonce: short, Unreachable: make([]int64, list),

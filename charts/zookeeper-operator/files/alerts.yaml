@@ -103,6 +103,14 @@ groups:
           summary: A member is running out of disk space.
           description: "Purging cannot free enough space on a volume of {{ $labels.namespace }}/{{ $labels.member }}. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperdiskpressure
+      - alert: ZooKeeperHeapFull
+        expr: max by (namespace, ensemble, subtree) (zookeeper_ensemble_heap_full) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The ensemble is full, and refuses requests that grow the data.
+          description: "The largest subtree of {{ $labels.namespace }}/{{ $labels.ensemble }} is {{ $labels.subtree }}. Delete znodes, or raise the memory. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperheapfull
       - alert: ZooKeeperHeapPressure
         expr: max by (namespace, ensemble, member) (zookeeper_ensemble_member_pressure{reason="HeapPressure"}) == 1
         for: 1m

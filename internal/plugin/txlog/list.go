@@ -281,7 +281,7 @@ func valueOrZero[T any](pointer *T) T {
 func errorName(code int32) string {
 	names := map[int32]string{
 		-2: "RuntimeInconsistency", -6: "Unimplemented", -8: "BadArguments", -13: "NewConfigNoQuorum", -14: "ReconfigInProgress",
-		-101: "NoNode", -102: "NoAuth", -103: "BadVersion", -108: "NoChildrenForEphemerals", -110: "NodeExists", -111: "NotEmpty",
+		-100: "APIError", -101: "NoNode", -102: "NoAuth", -103: "BadVersion", -108: "NoChildrenForEphemerals", -110: "NodeExists", -111: "NotEmpty",
 		-112: "SessionExpired", -114: "InvalidACL", -118: "SessionMoved", -123: "ReconfigDisabled", -125: "QuotaExceeded",
 	}
 	if name, known := names[code]; known {

@@ -25,6 +25,8 @@ var (
 	ErrInvalidACL = errors.New("the server rejects the ACL")
 	// ErrQuotaExceeded means that the write would exceed a hard quota.
 	ErrQuotaExceeded = errors.New("the quota is exceeded")
+	// ErrFull means that the leader refuses to let the data grow.
+	ErrFull = errors.New("the ensemble is full: delete znodes, or raise its memory")
 	// ErrNoAuth means that the session lacks the right.
 	ErrNoAuth = errors.New("the session does not have permission")
 	// ErrBadVersion means that somebody else was first.
@@ -48,6 +50,7 @@ var known = map[error]error{
 	zk.ErrNoNode:           ErrNoNode,
 	zk.ErrNodeExists:       ErrNodeExists,
 	zk.ErrNotEmpty:         ErrNotEmpty,
+	zk.ErrAPIError:         ErrFull,
 	zk.ErrInvalidACL:       ErrInvalidACL,
 	zk.ErrNoAuth:           ErrNoAuth,
 	zk.ErrAuthFailed:       ErrNoAuth,

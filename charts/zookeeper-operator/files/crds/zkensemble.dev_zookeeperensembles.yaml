@@ -5501,6 +5501,12 @@ spec:
                   Other clients reconnect faster with ZOOKEEPER_CONNECTION from the ConfigMap NAME-discovery.
                 maxLength: 4096
                 type: string
+              largestSubtree:
+                description: |-
+                  largestSubtree is the path of the subtree that uses the most heap. It is set while a member
+                  reports HeapPressure or HeapFull, and may be truncated.
+                maxLength: 253
+                type: string
               leader:
                 description: leader is the name of the leader's Pod. It is empty unless
                   there is exactly one leader.
@@ -5583,7 +5589,7 @@ spec:
                     pressure:
                       description: |-
                         pressure lists the resources that the member is running out of, separated by commas:
-                        DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
+                        HeapFull, DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
                       maxLength: 256
                       type: string
                     reason:

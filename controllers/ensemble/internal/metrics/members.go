@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,8 +20,9 @@ var (
 	repairDesc = desc("member_repair", "1 for the phase of a member's repair: Scheduled, Requested, Syncing or Stopped. Absent without a repair.",
 		"member", "phase")
 	pressureDesc = desc("member_pressure", "1 for each resource that a member is running out of: "+
-		"DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure. "+
+		"HeapFull, DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure. "+
 		"Absent otherwise.", "member", "reason")
+	heapFullDesc = desc("heap_full", "1 while the ensemble refuses requests that grow the data, with the path of its largest subtree. Absent otherwise.", "subtree")
 )
 
 // CountFailures counts the failures that a reconcile added to the status.
@@ -41,6 +43,11 @@ func (c *Counters) CountFailures(ensemble types.UID, members []state.Member) {
 func (s *scrape) collectMembers(e *v1alpha1.ZooKeeperEnsemble, totals *counts) {
 	for _, reason := range state.FailureReasons { // include zeros, or Prometheus would miss the first increment
 		s.send(failuresDesc, prometheus.CounterValue, float64(totals.failures[reason]), e.Namespace, e.Name, string(reason))
+	}
+	if slices.ContainsFunc(e.Status.Members, func(m v1alpha1.MemberStatus) bool {
+		return slices.Contains(state.ParsePressure(m.Pressure), v1alpha1.ReasonHeapFull)
+	}) {
+		s.send(heapFullDesc, prometheus.GaugeValue, 1, e.Namespace, e.Name, e.Status.LargestSubtree)
 	}
 	for _, m := range e.Status.Members {
 		gauge := func(desc *prometheus.Desc, value float64, label string) {

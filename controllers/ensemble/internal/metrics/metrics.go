@@ -48,7 +48,7 @@ var (
 func Descriptions() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		infoDesc, conditionDesc, sinceDesc, replicasDesc, membersDesc, outdatedDesc, terminatingDesc, generationDesc, observedDesc, expiresDesc,
-		renewByDesc, stepsDesc, queryDurationDesc, writeChecksDesc, failuresDesc, lastFailureDesc, repairDesc, pressureDesc,
+		renewByDesc, stepsDesc, queryDurationDesc, writeChecksDesc, failuresDesc, lastFailureDesc, repairDesc, pressureDesc, heapFullDesc,
 		availableDesc, reasonSecondsDesc,
 	}
 }

@@ -99,7 +99,7 @@ func (snap *Snapshot) PreviousStatus(m *Member) v1alpha1.MemberStatus {
 
 // PressureReasons lists the kinds of pressure that a member can be under.
 var PressureReasons = []string{
-	v1alpha1.ReasonDiskPressure, v1alpha1.ReasonHeapPressure, v1alpha1.ReasonMemoryPressure,
+	v1alpha1.ReasonHeapFull, v1alpha1.ReasonDiskPressure, v1alpha1.ReasonHeapPressure, v1alpha1.ReasonMemoryPressure,
 	v1alpha1.ReasonWatchPressure, v1alpha1.ReasonSequencePressure, v1alpha1.ReasonChildListPressure,
 }
 

@@ -40,7 +40,7 @@ func Bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	s.Progress = boundedWord(s.Progress)
 	s.Selector = kube.Message(s.Selector)
 	s.UpdateRevision = boundedName(s.UpdateRevision)
-	s.Leader = boundedName(s.Leader)
+	s.Leader, s.LargestSubtree = boundedName(s.Leader), boundedName(s.LargestSubtree)
 	s.ReadyVoters = kube.Truncated(kube.Printable(s.ReadyVoters), maxVoters)
 	s.ConnectString = kube.Truncated(kube.Printable(s.ConnectString), maxConnect)
 	s.Version = kube.Truncated(kube.Printable(s.Version), maxVersion)

@@ -65,6 +65,7 @@ func TestPressure_HasHysteresis(t *testing.T) {
 		"heap": {v1alpha1.ReasonHeapPressure, 81, 69, func(p int64) *agentapi.State {
 			return &agentapi.State{Usage: agentapi.Usage{HeapLive: p, HeapMax: 100}}
 		}},
+		"data": {v1alpha1.ReasonHeapPressure, 86, 74, func(p int64) *agentapi.State { return withData(p, "/leak") }},
 		"memory": {v1alpha1.ReasonMemoryPressure, 93, 86, func(p int64) *agentapi.State {
 			return &agentapi.State{Usage: agentapi.Usage{Memory: p, MemoryLimit: 100}}
 		}},

@@ -23,6 +23,7 @@ type threshold struct{ begin, end float64 }
 
 var (
 	heapThreshold   = threshold{begin: 0.80, end: 0.70} // of the heap for long-lived data
+	dataThreshold   = threshold{begin: 0.85, end: 0.75} // of the limit at which the ensemble refuses growth
 	memoryThreshold = threshold{begin: 0.92, end: 0.87} // of the container's limit
 	neededThreshold = threshold{begin: 0.80, end: 0.70} // of a volume, for files that cannot be purged
 	usedThreshold   = threshold{begin: 0.92, end: 0.85} // of a volume, for all files
@@ -57,7 +58,8 @@ func measure(reason string, agent *agentapi.State, active bool) (pressure, known
 	}
 	switch u := &agent.Usage; reason {
 	case v1alpha1.ReasonHeapPressure:
-		return heapThreshold.exceeded(u.HeapLive, u.HeapMax, active), u.HeapLive > 0
+		nearLimit := agent.Tree != nil && dataThreshold.exceeded(agent.Tree.Data.Value, agent.Tree.DataLimit, active)
+		return nearLimit || heapThreshold.exceeded(u.HeapLive, u.HeapMax, active), u.HeapLive > 0
 	case v1alpha1.ReasonMemoryPressure:
 		return memoryThreshold.exceeded(u.Memory, u.MemoryLimit, active), u.Memory > 0
 	case v1alpha1.ReasonWatchPressure:
@@ -102,14 +104,47 @@ func pressureMessage(snap *state.Snapshot, reason string, g plan.Group, pods str
 		return znodeMessage(snap, reason)
 	case v1alpha1.ReasonWatchPressure:
 		return fmt.Sprintf("Watches use much of the heap of %s. Find their client: kubectl zk clients %s -n %s --sort-by watches", pods, e.Name, e.Namespace)
+	case v1alpha1.ReasonHeapFull:
+		return "The ensemble is full, and refuses requests that grow the data. " + heapAdvice(snap, g)
 	case v1alpha1.ReasonHeapPressure:
-		return fmt.Sprintf("The data almost fills the heap of %s. %s", pods, state.RaiseHeapAdvice(e, g))
+		return fmt.Sprintf("The data almost fills the heap of %s. %s", pods, heapAdvice(snap, g))
 	case v1alpha1.ReasonMemoryPressure:
 		return fmt.Sprintf("The memory use of %s is close to the container's limit. %s", pods, state.RaiseMemoryAdvice(e, g))
 	default:
 		return fmt.Sprintf("A volume of %s is running out of disk space. Raise its size in spec.storage: %s",
 			pods, state.EditCommand(e))
 	}
+}
+
+// heapAdvice names the largest subtree, and both ways to make room.
+func heapAdvice(snap *state.Snapshot, g plan.Group) string {
+	e, subtree := snap.Ensemble, ""
+	if path := largestSubtree(snap); path != "" {
+		subtree = fmt.Sprintf("The largest subtree is %q. ", path)
+	}
+	raise := state.RaiseHeapAdvice(e, g)
+	return fmt.Sprintf("%sDelete znodes (see kubectl zk du %s -n %s), or %s", subtree, e.Name, e.Namespace, strings.ToLower(raise[:1])+raise[1:])
+}
+
+// largestSubtree returns the subtree that uses the most heap, if a member is short of heap. The previous one is kept
+// while any member reports it, or none has a measurement.
+func largestSubtree(snap *state.Snapshot) string {
+	if !snap.AnyMember(func(m *state.Member) bool {
+		reasons := pressureOf(snap, m)
+		return slices.Contains(reasons, v1alpha1.ReasonHeapPressure) || slices.Contains(reasons, v1alpha1.ReasonHeapFull)
+	}) {
+		return ""
+	}
+	var paths []string
+	for i := range snap.Members {
+		if tree := measuredTree(&snap.Members[i]); tree != nil {
+			paths = append(paths, boundedName(tree.Data.Path))
+		}
+	}
+	if previous := snap.Ensemble.Status.LargestSubtree; len(paths) == 0 || (previous != "" && slices.Contains(paths, previous)) {
+		return previous
+	}
+	return cmp.Or(paths...)
 }
 
 // pressureCondition computes the ResourcePressure condition. Its message lists every problem, and its reason is
@@ -129,7 +164,8 @@ func pressureCondition(snap *state.Snapshot) metav1.Condition {
 			}
 		}
 		for g, names := range pods {
-			if len(names) > 0 {
+			repeatsHeapFull := first == v1alpha1.ReasonHeapFull && reason == v1alpha1.ReasonHeapPressure && plan.Group(g) == plan.Voters
+			if len(names) > 0 && !repeatsHeapFull {
 				first = cmp.Or(first, reason)
 				messages = append(messages, pressureMessage(snap, reason, plan.Group(g), strings.Join(names, ", ")))
 			}

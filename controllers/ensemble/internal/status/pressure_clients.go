@@ -11,12 +11,13 @@ import (
 
 var (
 	watchThreshold = threshold{begin: 0.30, end: 0.20}               // of the heap for long-lived data
+	fullThreshold  = threshold{begin: 0.99, end: 0.97}               // of the limit at which the ensemble refuses growth
 	znodeThreshold = threshold{begin: 0.80, end: agentapi.NearLimit} // of jute.maxbuffer, or of a counter's range
 )
 
-// concernsZnode reports whether a kind of pressure is about a znode, which is the same on all members.
+// concernsZnode reports whether a kind of pressure is about the tree, which is the same on all members.
 func concernsZnode(reason string) bool {
-	return reason == v1alpha1.ReasonChildListPressure || reason == v1alpha1.ReasonSequencePressure
+	return reason == v1alpha1.ReasonHeapFull || reason == v1alpha1.ReasonChildListPressure || reason == v1alpha1.ReasonSequencePressure
 }
 
 // largestZnode returns the measurement for such a reason, and its limit.
@@ -35,7 +36,7 @@ func measuredTree(m *state.Member) *agentapi.TreeUsage {
 	return m.Report.Agent.Tree
 }
 
-// znodePressure reports whether a member has a znode near a limit. A member without a measurement keeps its
+// znodePressure reports whether a member has a znode or its whole tree near a limit. A member without a measurement keeps its
 // warning through a restart, unless the others show that the znode was fixed.
 func znodePressure(snap *state.Snapshot, m *state.Member, reason string, active bool) bool {
 	measured := func(m *state.Member) bool { return measuredTree(m) != nil }
@@ -43,7 +44,11 @@ func znodePressure(snap *state.Snapshot, m *state.Member, reason string, active 
 		if !measured(m) {
 			return false
 		}
-		largest, limit := largestZnode(reason, measuredTree(m))
+		tree := measuredTree(m)
+		if reason == v1alpha1.ReasonHeapFull {
+			return tree.Refusing || fullThreshold.exceeded(tree.Data.Value, tree.DataLimit, active)
+		}
+		largest, limit := largestZnode(reason, tree)
 		return znodeThreshold.exceeded(largest.Value, limit, active)
 	}
 	if measured(m) || !active {

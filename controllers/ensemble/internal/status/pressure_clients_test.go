@@ -40,3 +40,43 @@ func TestZnodePressure_WhileAMemberHasNoMeasurement(t *testing.T) {
 		}
 	}
 }
+
+func withData(percent int64, subtree string) *agentapi.State {
+	return &agentapi.State{
+		Replay: &agentapi.Replay{Protected: true},
+		Tree:   &agentapi.TreeUsage{DataLimit: 100, Data: agentapi.Largest{Value: percent, Path: subtree}},
+	}
+}
+
+func TestHeapFull_FollowsTheWarningAndClearsByItself(t *testing.T) {
+	t.Parallel()
+	refusing := withData(90, "/leak")
+	refusing.Tree.Refusing = true
+	var previous v1alpha1.ZooKeeperEnsembleStatus
+	for i, step := range []struct {
+		agent           *agentapi.State
+		reason, subtree string
+	}{
+		{withData(80, "/app"), v1alpha1.ReasonNoPressure, ""},
+		{withData(98, "/app"), v1alpha1.ReasonHeapPressure, "/app"},
+		{withData(100, "/leak"), v1alpha1.ReasonHeapFull, "/leak"},
+		{&agentapi.State{Replay: &agentapi.Replay{Protected: true}}, v1alpha1.ReasonHeapFull, "/leak"}, // a restart
+		{withData(98, "/leak"), v1alpha1.ReasonHeapFull, "/leak"},
+		{withData(96, "/leak"), v1alpha1.ReasonHeapPressure, "/leak"},
+		{refusing, v1alpha1.ReasonHeapFull, "/leak"}, // a large request
+		{withData(50, ""), v1alpha1.ReasonNoPressure, ""},
+	} {
+		snap := oneMember(plan.Leading, step.agent)
+		snap.Ensemble.Status = previous
+		previous = v1alpha1.ZooKeeperEnsembleStatus{Members: []v1alpha1.MemberStatus{memberStatus(snap, &snap.Members[0])}, LargestSubtree: largestSubtree(snap)}
+		got := pressureCondition(snap)
+		if got.Reason != step.reason || previous.LargestSubtree != step.subtree {
+			t.Errorf("step %d: got %s and %q, want %s and %q", i, got.Reason, previous.LargestSubtree, step.reason, step.subtree)
+		}
+		for _, want := range []string{`"` + step.subtree + `"`, "Delete znodes", "or raise the memory in spec.pod.resources"} {
+			if step.subtree != "" && strings.Count(got.Message, want) != 1 {
+				t.Errorf("step %d: got %q, want %s once", i, got.Message, want)
+			}
+		}
+	}
+}

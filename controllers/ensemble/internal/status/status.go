@@ -58,6 +58,7 @@ func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooK
 		Selector:           labels.FormatLabels(workload.Selector(snap.Ensemble.Name)),
 		UpdateRevision:     updateRevision(snap, statefulSetWritten),
 		Version:            commonVersion(snap),
+		LargestSubtree:     largestSubtree(snap),
 		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
 		Services:           snap.ServiceStatuses,
 		Comparison:         snap.Data.Record,
