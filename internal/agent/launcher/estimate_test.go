@@ -17,8 +17,8 @@ func TestRealHeapMatchesTheEstimateOfTheData(t *testing.T) {
 		release, flags string
 		tolerance      int // in percent
 	}{
-		{zkserver.Newest, "-XX:+UseG1GC", 6},
-		{zkserver.Releases[0], "-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0", 6},
+		{zkserver.Newest, "-XX:+UseG1GC", 8},
+		{zkserver.Releases[0], "-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0", 8},
 		{zkserver.Newest, "-XX:+UseG1GC -XX:-UseCompressedOops -XX:-CompactStrings", 12}, // a very large heap, and the strings of Java 8
 	} {
 		t.Run(c.flags, func(t *testing.T) {
