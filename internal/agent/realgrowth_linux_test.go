@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
@@ -22,7 +23,7 @@ const leakPath = "/app/leak"
 // startWithHeaps starts a member for each heap size in MiB.
 func startWithHeaps(t *testing.T, spec realSpec, heaps ...int) []*realPod {
 	t.Helper()
-	spec.properties += "tickTime=2000\nmaxSessionTimeout=90000\nsnapCount=20000\nDigestAuthenticationProvider.superDigest=" + agentapi.SuperuserDigest(password) + "\n"
+	spec.properties += "tickTime=2000\nsyncLimit=5\nmaxSessionTimeout=90000\nsnapCount=20000\nDigestAuthenticationProvider.superDigest=" + agentapi.SuperuserDigest(password) + "\n"
 	spec.shell = `cd "${0%/*}"; export SERVER_JVMFLAGS="-Xmx$(cat heap)m -XX:+ExitOnOutOfMemoryError -XX:-UseSerialGC -XX:+UseG1GC ` + spec.shell + `"`
 	all := spec.configure(t, len(heaps))
 	for i, m := range all {
@@ -114,19 +115,7 @@ func TestRealGrowthIsRefusedWhileTheEnsembleServes(t *testing.T) {
 				second(client.Multi(&zk.CreateRequest{Path: "/app/item", Data: data, Acl: anyone}, &zk.DeleteRequest{Path: leaked(1), Version: -1})),
 			)
 
-			other := inMode(all, "leader").connect()
-			require.NoError(t, second(other.CreateContainer("/locks", nil, zk.FlagContainer, anyone)))
-			locks := untilRefused(t, 50, func(int) error {
-				return second(other.Create("/locks/lock-", nil, zk.FlagEphemeral|zk.FlagSequence, anyone))
-			})
-			if locks < 500 || locks > 3000 {
-				t.Errorf("the reserve held %d locks", locks)
-			}
-			require.NoError(t, other.AddAuth("digest", []byte("super:"+password)))
-			if chroots := untilRefused(t, 1, func(n int) error { return second(other.Create(fmt.Sprint("/app/chroot-", n), nil, 0, anyone)) }); chroots < 100 || chroots > 1000 {
-				t.Errorf("the superuser's reserve held %d znodes", chroots)
-			}
-			other.Close()
+			expectBoundedReserves(t, inMode(all, "leader"))
 			require.NoError(t, second(client.Create("/lock", nil, zk.FlagEphemeral, anyone)))
 
 			// The follower replays the refusals, and is too far behind for anything but a snapshot.
@@ -139,6 +128,17 @@ func TestRealGrowthIsRefusedWhileTheEnsembleServes(t *testing.T) {
 			inMode(all, "leader").restartWithHeap(96)
 			expectSameData(all)
 
+			// A former leader takes a snapshot without a restart, and has no room for two trees.
+			paused := inMode(all, "leader")
+			others := slices.DeleteFunc(slices.Clone(all), func(m *realPod) bool { return m == paused })
+			require.NoError(t, second(paused.connect().Set(leaked(0), data, -1)))
+			paused.signalServer(syscall.SIGSTOP)
+			client = others[0].connect()
+			require.NoError(t, testtree.Repeat(t.Context(), 1000, 50, func(n int) error { return second(client.Set(leaked(2+n), data, -1)) }))
+			paused.signalServer(syscall.SIGCONT)
+			paused.eventually("it follows", func() bool { return paused.Exited() || paused.Status().Mode == "follower" })
+			expectSameData(all)
+
 			client = behind.connect()
 			expectRefused(t, "a create after an election", second(client.Create("/new", data, 0, anyone)))
 			require.NoError(t, testtree.Repeat(t.Context(), 500, 50, func(n int) error { return client.Delete(leaked(2+n), -1) }))
@@ -147,6 +147,36 @@ func TestRealGrowthIsRefusedWhileTheEnsembleServes(t *testing.T) {
 			expectSameData(all)
 		})
 	}
+}
+
+// expectBoundedReserves needs a full ensemble.
+func expectBoundedReserves(t *testing.T, m *realPod) {
+	t.Helper()
+	client := m.connect()
+	defer client.Close()
+	expect := func(what string, least, most int, request func(n int) error) {
+		t.Helper()
+		if got := untilRefused(t, 1, request); got < least || got > most {
+			t.Errorf("the reserve held %d %s, want %d to %d", got, what, least, most)
+		}
+	}
+	container := func(n int) string { return fmt.Sprint("/app/container-", n) }
+	expect("containers", 500, 2000, func(n int) error { return second(client.CreateContainer(container(n), nil, zk.FlagContainer, anyone)) })
+	lock := func(client *zk.Conn) (string, error) {
+		return client.Create(container(0)+"/lock-", nil, zk.FlagEphemeral|zk.FlagSequence, anyone)
+	}
+	expect("locks of one session", 300, 700, func(int) error { return second(lock(client)) })
+
+	other := m.connect()
+	defer other.Close()
+	claim, err := lock(other)
+	require.NoError(t, err)
+	expectRefused(t, "a persistent znode in place of a lock",
+		second(other.Multi(&zk.DeleteRequest{Path: claim, Version: -1}, &zk.CreateRequest{Path: "/result", Acl: anyone})))
+	expect("locks of another session", 1, 300, func(int) error { return second(lock(other)) })
+
+	require.NoError(t, client.AddAuth("digest", []byte("super:"+password)))
+	expect("znodes of the superuser", 100, 1000, func(n int) error { return second(client.Create(fmt.Sprint("/app/chroot-", n), nil, 0, anyone)) })
 }
 
 // expectRefusedMultisToChangeNothing sends them among accepted writes to the same znode, whose version the leader must keep.

@@ -58,11 +58,11 @@ func TestHeapFull_FollowsTheWarningAndClearsByItself(t *testing.T) {
 		reason, subtree string
 	}{
 		{withData(80, "/app"), v1alpha1.ReasonNoPressure, ""},
-		{withData(98, "/app"), v1alpha1.ReasonHeapPressure, "/app"},
+		{withData(99, "/app"), v1alpha1.ReasonHeapPressure, "/app"},
 		{withData(100, "/leak"), v1alpha1.ReasonHeapFull, "/leak"},
 		{&agentapi.State{Replay: &agentapi.Replay{Protected: true}}, v1alpha1.ReasonHeapFull, "/leak"}, // a restart
-		{withData(98, "/leak"), v1alpha1.ReasonHeapFull, "/leak"},
-		{withData(96, "/leak"), v1alpha1.ReasonHeapPressure, "/leak"},
+		{withData(99, "/leak"), v1alpha1.ReasonHeapFull, "/leak"},
+		{withData(98, "/leak"), v1alpha1.ReasonHeapPressure, "/leak"},
 		{refusing, v1alpha1.ReasonHeapFull, "/leak"}, // a large request
 		{withData(50, ""), v1alpha1.ReasonNoPressure, ""},
 	} {

@@ -51,6 +51,12 @@ final class Ephemerals {
         return session == null ? 0 : session.recordBytes;
     }
 
+    /** Returns the heap that closing a session needs. */
+    synchronized long closeCost(long owner) {
+        Session session = sessions.get(owner);
+        return session == null ? 0 : session.roundedCost();
+    }
+
     /** Returns the heap that closing the largest session needs. */
     long largestCost() {
         return largestCost;

@@ -12,6 +12,7 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.ByteBufferInputStream;
 import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.EphemeralType;
 import org.apache.zookeeper.server.LauncherAccess;
 import org.apache.zookeeper.txn.CreateContainerTxn;
 import org.apache.zookeeper.txn.CreateTTLTxn;
@@ -25,22 +26,34 @@ import org.apache.zookeeper.txn.TxnHeader;
 
 /** What a prepared transaction will add to the estimate of a {@link MeasuredTree}. It errs on the high side. */
 final class Growth {
+    private static final class Znode {
+        final long valueBytes;
+        final long owner;
+
+        Znode(byte[] data, long owner) {
+            valueBytes = DataCost.value(data);
+            this.owner = owner;
+        }
+    }
+
     final long zxid;
     final long session;
     /** The net growth. It is negative if the data shrinks. */
     long bytes;
-    /** The part of it that is in new ephemeral and container znodes. */
+    /** The part of it that is in ephemeral and container znodes. */
     long lockBytes;
+    boolean addsContainer;
     /** What it adds to the transaction that closes its session. */
     long closeRecordBytes;
     boolean addsAcl;
     /** The index of the first operation of a multi that grows the data. */
     int firstGrowing = -1;
-    /** The cost of each value that it writes, by path. */
-    final Map<String, Long> values = new HashMap<>(2);
+    /** The znodes that it writes, by path. */
+    final Map<String, Znode> written = new HashMap<>(2);
 
     private long ephemerals;
-    private final MeasuredTree tree;
+    /** It is null after the constructor. A former leader stays reachable, and must not keep a tree that it replaces. */
+    private MeasuredTree tree;
     /** The last earlier transaction that writes each path, unless the tree has applied it. */
     private final Map<String, Growth> lastWrites;
     /** New ACLs, and parents with their first child, which several operations of a multi can share. */
@@ -51,11 +64,15 @@ final class Growth {
         this.lastWrites = lastWrites;
         zxid = header.getZxid();
         session = header.getClientId();
-        if (!(txn instanceof MultiTxn)) {
+        if (txn instanceof MultiTxn) {
+            addAll(((MultiTxn) txn).getTxns());
+        } else {
             add(txn);
-            return;
         }
-        List<Txn> operations = ((MultiTxn) txn).getTxns();
+        this.tree = null;
+    }
+
+    private void addAll(List<Txn> operations) throws IOException {
         if (operations.stream().anyMatch(operation -> operation.getType() == OpCode.error)) {
             return;
         }
@@ -103,48 +120,55 @@ final class Growth {
     private void add(Record txn) {
         if (txn instanceof SetDataTxn) {
             SetDataTxn set = (SetDataTxn) txn;
-            bytes += DataCost.value(set.getData()) - valueCost(set.getPath());
-            values.put(set.getPath(), DataCost.value(set.getData()));
+            Znode old = find(set.getPath());
+            grow(DataCost.value(set.getData()) - old.valueBytes, old.owner);
+            written.put(set.getPath(), new Znode(set.getData(), old.owner));
         } else if (txn instanceof CreateTxn) {
             CreateTxn create = (CreateTxn) txn;
-            long cost = create(create.getPath(), create.getData(), create.getAcl(), create.getEphemeral());
+            create(create.getPath(), create.getData(), create.getAcl(), create.getEphemeral() ? session : 0);
             if (create.getEphemeral()) {
-                lockBytes += cost;
                 ephemerals++;
                 closeRecordBytes += DataCost.closeRecord(create.getPath());
             }
         } else if (txn instanceof CreateContainerTxn) {
             CreateContainerTxn create = (CreateContainerTxn) txn;
-            lockBytes += create(create.getPath(), create.getData(), create.getAcl(), true);
+            create(create.getPath(), create.getData(), create.getAcl(), EphemeralType.CONTAINER_EPHEMERAL_OWNER);
+            addsContainer = true;
         } else if (txn instanceof CreateTTLTxn) {
             CreateTTLTxn create = (CreateTTLTxn) txn;
-            create(create.getPath(), create.getData(), create.getAcl(), true);
+            create(create.getPath(), create.getData(), create.getAcl(), EphemeralType.TTL.toEphemeralOwner(create.getTtl()));
         } else if (txn instanceof DeleteTxn) {
             String path = ((DeleteTxn) txn).getPath();
-            DataNode node = tree.getNode(path);
-            bytes -= DataCost.znode(path, null, node != null && node.stat.getEphemeralOwner() != 0) + valueCost(path);
+            Znode old = find(path);
+            grow(-DataCost.znode(path, null, old.owner != 0) - old.valueBytes, old.owner);
         } else if (txn instanceof SetACLTxn) {
             SetACLTxn set = (SetACLTxn) txn;
             bytes += newAclCost(set.getAcl()) - ownAclCost(set.getPath());
         }
     }
 
-    private long create(String path, byte[] data, List<ACL> acl, boolean owned) {
+    private void create(String path, byte[] data, List<ACL> acl, long owner) {
         String parent = path.substring(0, path.lastIndexOf('/'));
         boolean firstChild = MeasuredTree.childrenCost(tree.getNode(parent)) == 0 && counted.add(parent);
-        long cost = DataCost.znode(path, data, owned) + newAclCost(acl) + (firstChild ? DataCost.CHILDREN : 0);
-        values.put(path, DataCost.value(data));
-        bytes += cost;
-        return cost;
+        grow(DataCost.znode(path, data, owner != 0) + newAclCost(acl) + (firstChild ? DataCost.CHILDREN : 0), owner);
+        written.put(path, new Znode(data, owner));
     }
 
-    private long valueCost(String path) {
-        Growth last = values.containsKey(path) ? this : lastWrites.get(path);
+    private void grow(long growth, long owner) {
+        bytes += growth;
+        if (MeasuredTree.isLock(owner)) {
+            lockBytes += growth;
+        }
+    }
+
+    /** Returns a znode as it will be before the current operation. */
+    private Znode find(String path) {
+        Growth last = written.containsKey(path) ? this : lastWrites.get(path);
         if (last != null) {
-            return last.values.get(path);
+            return last.written.get(path);
         }
         DataNode node = tree.getNode(path);
-        return node == null ? 0 : DataCost.value(node.getData());
+        return node == null ? new Znode(null, 0) : new Znode(node.getData(), node.stat.getEphemeralOwner());
     }
 
     private long newAclCost(List<ACL> acl) {

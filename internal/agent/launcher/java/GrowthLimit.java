@@ -115,7 +115,7 @@ final class GrowthLimit implements RequestProcessor {
         if (growth.closeRecordBytes > 0) {
             pendingCloseBytes.merge(growth.session, sign * growth.closeRecordBytes, (sum, change) -> sum + change == 0 ? null : sum + change);
         }
-        for (String path : growth.values.keySet()) {
+        for (String path : growth.written.keySet()) {
             if (sign > 0) {
                 lastWrites.put(path, growth);
             } else {
@@ -139,7 +139,8 @@ final class GrowthLimit implements RequestProcessor {
     }
 
     private boolean fits(Growth growth, MeasuredTree tree, Request request) {
-        if (growth.bytes <= 0) {
+        // Otherwise a multi could replace locks from the reserve with persistent znodes, again and again.
+        if (growth.bytes <= 0 && growth.bytes <= growth.lockBytes) {
             return true;
         }
         long limit = limits.smallest().dataBytes;
@@ -158,20 +159,25 @@ final class GrowthLimit implements RequestProcessor {
     }
 
     private boolean fitsAsLock(Growth growth, MeasuredTree tree, long limit) {
+        long reserve = limit / LOCK_RESERVE;
+        // A client that leaks ephemeral znodes, or the containers for its refused znodes, must leave room for the locks of others.
+        if (growth.bytes > growth.lockBytes || tree.ephemerals().closeCost(growth.session) > reserve / 4) {
+            return false;
+        }
         long used = tree.heapBytes() - limit;
         if (!growth.addsAcl) {
             // Other data can be far above the limit after an upgrade, a restore or a reduction of memory.
             used = Math.min(used, tree.lockBytes());
         }
-        return growth.bytes <= growth.lockBytes && used + pendingBytes + growth.heapBytes() <= limit / LOCK_RESERVE;
+        return used + pendingBytes + growth.heapBytes() <= (growth.addsContainer ? reserve / 2 : reserve);
     }
 
     private boolean takeSuperuserReserve(Growth growth, Request request, long limit) {
         boolean superuser = request.authInfo != null && request.authInfo.stream().anyMatch(id -> id.getScheme().equals("super"));
-        if (!superuser || superuserBytes + growth.bytes > limit / SUPERUSER_RESERVE) {
+        if (!superuser || superuserBytes > limit / SUPERUSER_RESERVE) {
             return false;
         }
-        superuserBytes += growth.bytes;
+        superuserBytes += growth.bytes - Math.min(0, growth.lockBytes);
         return true;
     }
 

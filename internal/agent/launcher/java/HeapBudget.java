@@ -24,6 +24,9 @@ final class HeapBudget {
     static final int OBJECT = 48;
     static final int TRANSACTION = 8 * OBJECT;
 
+    /** What a server needs without data and clients. */
+    private static final long SERVER = 12 << 20;
+
     private static volatile long data;
 
     private HeapBudget() {}
@@ -33,15 +36,15 @@ final class HeapBudget {
         data = bytes;
     }
 
-    /** Returns the heap that the data leaves, of which each queue and cache gets a share. It costs one volatile read. */
+    /** Returns the heap that the server and its data leave, of which each queue and cache gets a share. It costs one volatile read. */
     static long spare() {
-        return Math.max(HEAP - data, HEAP / 8);
+        return Math.max(HEAP - SERVER - data, HEAP / 16);
     }
 
-    /** Returns the heap that the data may use. The rest is for the server itself, its queues, and the copies of a large request. */
+    /** Returns the heap that the data may use. The rest is for the server, its queues, and the copies of a large request. */
     static long dataLimit() {
         long largeRequests = Math.min(16L * BinaryInputArchive.maxBuffer, HEAP / 3);
-        return Math.min((HEAP - (12 << 20)) / 8 * 7, HEAP - largeRequests);
+        return Math.min((HEAP - SERVER) / 8 * 7, HEAP - largeRequests);
     }
 
     /** Large requests in progress, on all servers together. The leader keeps three copies, and a multi grows much more. */

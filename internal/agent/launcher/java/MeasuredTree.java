@@ -1,6 +1,8 @@
 package dev.zkensemble.launcher;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +20,10 @@ import org.apache.zookeeper.server.NodeHashMap;
 
 /** A tree that estimates its heap. The estimate depends only on the content, so a loaded copy has the same. One thread changes it. */
 class MeasuredTree extends DataTree {
+    private static final int FEW_CHILDREN = 12;
+
+    /** The most children that each set has had, if that was more than a few, and some were deleted. */
+    private final Map<DataNode, Integer> peaks = new IdentityHashMap<>();
     /** It is null while the superclass constructor calls setACL. */
     private volatile Ephemerals ephemerals;
     private volatile long bytes;
@@ -81,7 +87,6 @@ class MeasuredTree extends DataTree {
         add(count(path, getNode(path), 1) + DataCost.CHILDREN + aclCost(acl) - before);
     }
 
-    /** Also frees the set of a parent without children, which ZooKeeper would keep at its largest size. */
     @Override
     public void deleteNode(String path, long zxid) throws NoNodeException {
         DataNode node = getNode(path);
@@ -89,9 +94,8 @@ class MeasuredTree extends DataTree {
         List<ACL> acl = LauncherAccess.aclOf(this, node);
         long before = childrenCost(parent) + aclCost(acl);
         super.deleteNode(path, zxid);
-        if (childrenCost(parent) == 0) {
-            parent.setChildren(null);
-        }
+        peaks.remove(node);
+        shrinkChildren(parent);
         add(count(path, node, -1) + childrenCost(parent) + aclCost(acl) - before);
     }
 
@@ -101,7 +105,7 @@ class MeasuredTree extends DataTree {
         long growth = node == null ? 0 : DataCost.value(data) - DataCost.value(node.getData());
         Stat stat = super.setData(path, data, version, zxid, time);
         if (growth != 0) {
-            lockBytes += isLock(node) ? growth : 0;
+            lockBytes += isLock(node.stat.getEphemeralOwner()) ? growth : 0;
             add(growth);
         }
         return stat;
@@ -118,6 +122,18 @@ class MeasuredTree extends DataTree {
         return stat;
     }
 
+    /** ZooKeeper would keep the set at its largest size, which the estimate does not include. */
+    private void shrinkChildren(DataNode parent) {
+        Set<String> children = parent.getChildren();
+        int peak = Math.max(children.size() + 1, peaks.getOrDefault(parent, 0));
+        if (children.isEmpty() || (peak > FEW_CHILDREN && children.size() < peak / 3)) {
+            parent.setChildren(children.isEmpty() ? null : new HashSet<>(children));
+            peaks.remove(parent);
+        } else if (peak > FEW_CHILDREN) {
+            peaks.put(parent, peak);
+        }
+    }
+
     private void add(long growth) {
         bytes += growth;
         HeapBudget.setData(heapBytes());
@@ -130,14 +146,14 @@ class MeasuredTree extends DataTree {
         if (EphemeralType.get(owner) == EphemeralType.NORMAL) {
             ephemerals.count(owner, path, sign);
         }
-        if (isLock(node)) {
+        if (isLock(owner)) {
             lockBytes += cost;
         }
         return cost + sign * childrenCost(node);
     }
 
-    private static boolean isLock(DataNode node) {
-        EphemeralType type = EphemeralType.get(node.stat.getEphemeralOwner());
+    static boolean isLock(long owner) {
+        EphemeralType type = EphemeralType.get(owner);
         return type == EphemeralType.NORMAL || type == EphemeralType.CONTAINER;
     }
 

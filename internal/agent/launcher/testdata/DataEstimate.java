@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -46,6 +47,12 @@ final class DataEstimate {
         fill("short-ACLs", n -> create(item(n), 0, acl(n, 1), 0));
         fill("long-ACLs", n -> create(item(n), 0, acl(n, 100), 0));
         fill("parents", n -> create(n % 2 == 0 ? item(n) : item(n - 1) + "/child", 0, OPEN, 0));
+        fill("drained-queues", n -> {
+            create(item(n), 10_000, OPEN, 0);
+            int children = n % 50 == 0 ? 8000 : 0;
+            IntStream.range(0, children).forEach(child -> create(item(n) + "/" + child, 0, OPEN, 0));
+            IntStream.range(1, children).forEach(child -> apply(OpCode.delete, 1, new DeleteTxn(item(n) + "/" + child)));
+        });
         fill("released-locks", n -> {
             create(item(n), 0, OPEN, 0);
             create(item(n) + "/lock", 0, OPEN, 1);
