@@ -42,6 +42,15 @@ var memoryPromises = []promise{
 		},
 	},
 	{
+		"only more memory for a member that lacks it passes a missing approval, or a revision that did not join a quorum",
+		func(t *derived, d Decision) bool {
+			m, _ := t.target(d)
+			unapproved := t.Update.Canary > 0 && !t.Update.Approved && t.updated() >= t.Update.Canary && !suspect(m)
+			shutOut := t.any(func(m Member) bool { return t.wants(m) && m.Revision == Current && m.ShutOut })
+			return !t.deliversMemory(d) || m.Memory == MemoryAwaited || (!unapproved && !shutOut)
+		},
+	},
+	{
 		"memory is not delivered against a pause, nor beyond the canaries beside a quorum",
 		func(t *derived, d Decision) bool {
 			m, _ := t.target(d)
@@ -74,7 +83,7 @@ func exhaustedMembers() []Member {
 		{Health: Syncing, Progress: Progress{Stalled: true, Logging: true}},
 	}
 	for i := range all {
-		all[i].Pod, all[i].Revision, all[i].Ran, all[i].Memory = Present, Outdated, true, MemoryLacking
+		all[i].Pod, all[i].Revision, all[i].Ran, all[i].Memory = Present, Outdated, true, MemoryAwaited
 	}
 	return all
 }
@@ -88,6 +97,8 @@ func besideExhausted() []Member {
 		{Health: Leading, Revision: Outdated, Ran: true, Memory: MemoryLacking, Progress: logs},
 		{Health: Following, Revision: Outdated, Ran: true, Progress: logs},
 		{Health: Electing, Revision: Outdated, Ran: true, Memory: MemorySuspect},
+		{Health: Electing, Revision: Outdated, Ran: true, Memory: MemoryLacking},
+		{Health: Electing, Revision: Current, NeverServed: true, Idleness: Idle, ShutOut: true},
 		{Health: Unknown, Revision: Outdated, Ran: true},
 		{Health: Electing, Revision: Current, NeverServed: true},
 		{Health: Electing, Revision: Current, NeverServed: true, Idleness: Idle},

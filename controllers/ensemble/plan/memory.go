@@ -17,6 +17,8 @@ const (
 	MemorySuspect
 	// MemoryLacking means that the heap was exhausted, or that the kernel killed the server.
 	MemoryLacking
+	// MemoryAwaited means that, in addition, a new Pod would have more memory.
+	MemoryAwaited
 )
 
 // lacksMemory gives the newest revision to one member at a time that keeps failing for lack of memory. Such servers
@@ -61,8 +63,8 @@ func (o *Observation) getsMemory(m *Member) bool {
 	}
 }
 
-// memoryWithheld reports whether a user holds back a member's update. An approval is not awaited while a lack of
-// memory prevents a quorum, because no canary could serve.
+// memoryWithheld reports whether a user holds back a member's update. More memory needs no approval while its lack
+// prevents a quorum, because no canary could serve.
 func (o *Observation) memoryWithheld(m *Member) bool {
 	switch {
 	case m.neverWorked():
@@ -72,7 +74,7 @@ func (o *Observation) memoryWithheld(m *Member) bool {
 	default:
 		logging := o.count(func(other *Member) bool { return o.Voter(other) && other.Progress.Logging })
 		mayCommit := logging+o.foreignVoters() >= zkconfig.Majority(o.Electorate())
-		return o.needsApproval(m) && (m.Memory != MemoryLacking || mayCommit)
+		return o.needsApproval(m) && (m.Memory != MemoryAwaited || mayCommit)
 	}
 }
 
@@ -86,7 +88,7 @@ func (o *Observation) delaysMemory(m, other *Member, quorum bool) bool {
 		return true
 	case other.Revision == Outdated, other.NeedsRepair(), serves(other):
 		return false
-	case quorum, other.ShutOut && m.Memory != MemoryLacking:
+	case quorum, other.ShutOut && m.Memory != MemoryAwaited:
 		return true
 	default:
 		waits := other.Health == Electing && (other.Idleness != Starting || other.Progress.MayElect)

@@ -99,6 +99,20 @@ func TestMemory_ACanaryDelaysOnlyMembersBeyondTheQuorum(t *testing.T) {
 	}
 }
 
+func TestMemory_ARevisionWithoutMoreMemoryNeedsApproval(t *testing.T) {
+	t.Parallel()
+	h, e := exhaustedHarness(t, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
+	h.Servers.Exhaust(simulator.Exhaustion{HeapMiB: neededHeapMiB, Symptoms: alternating})
+	before := h.Pods()
+	h.changeTemplate(e)
+	h.eventuallyAsTimePasses("the canary is new", func() bool { return h.countReplaced(before) > 0 })
+	for range 30 {
+		h.Advance(5 * time.Second)
+		h.Turn()
+	}
+	h.expectReplaced(before, "zk-2")
+}
+
 func TestMemory_ABadRevisionStopsAtOneMemberUntilItIsCorrected(t *testing.T) {
 	t.Parallel()
 	h, e := exhaustedHarness(t)

@@ -35,11 +35,16 @@ func (ob *Observer) observeMemory(_ context.Context, snap *state.Snapshot) error
 		}
 		r := before[m.LivePod.UID].next(m, snap.Clock.Now())
 		after[m.LivePod.UID] = r
-		switch {
-		case !r.fails:
-		case r.lacking && r.failed >= StuckAfter:
+		if !r.fails {
+			continue
+		}
+		raised := workload.HasMoreMemory(&snap.StatefulSets()[m.Group].Live.Spec.Template.Spec, &m.LivePod.Spec)
+		switch lacking := r.lacking && r.failed >= StuckAfter; {
+		case lacking && raised:
+			m.Memory = plan.MemoryAwaited
+		case lacking:
 			m.Memory = plan.MemoryLacking
-		case r.failed >= snap.DownAfter() && workload.HasMoreMemory(&snap.StatefulSets()[m.Group].Live.Spec.Template.Spec, &m.LivePod.Spec):
+		case raised && r.failed >= snap.DownAfter():
 			m.Memory = plan.MemorySuspect
 		}
 	}

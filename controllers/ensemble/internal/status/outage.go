@@ -10,7 +10,7 @@ import (
 // stuckMessage returns the message for the MemberStuck reason.
 func stuckMessage(snap *state.Snapshot, d plan.Decision) string {
 	m := snap.Member(d.Group, d.Ordinal)
-	if m.Memory == plan.MemoryLacking {
+	if m.Memory >= plan.MemoryLacking {
 		return fmt.Sprintf("Replacing the Pod of %s, which lacks memory with an outdated revision; %s", stepPodName(snap, d), quorumMessage(snap))
 	}
 	if m.CutOff {
