@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
@@ -126,6 +127,54 @@ func TestRealDeletedFilesIncludeDamagedOnes(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestRealDeletedFilesSpareUsableOnes keeps a snapshot that was only touched, and a log that ends as after a crash.
+func TestRealDeletedFilesSpareUsableOnes(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	m := realSpec{release: zkserver.Newest}.start(t, 1)[0]
+	m.create("/kept")
+	torn := m.newestLog()
+	m.signalServer(syscall.SIGKILL)
+	m.awaitExit()
+	require.NoError(t, appendTornRecord(torn))
+	m.launch()
+	m.create("/after")
+
+	require.NoError(t, os.Remove(m.newestLog()))
+	m.awaitDeleted(savedAgain)
+	if _, err := os.Stat(torn); err != nil {
+		t.Errorf("the log with the incomplete record: %v", err)
+	}
+
+	// The new snapshot begins the epoch, and cannot be written while a folder has its temporary name.
+	m.killAndLaunch()
+	m.awaitServing()
+	epoch, err := os.ReadFile(m.path("data/version-2/currentEpoch"))
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(m.path(fmt.Sprintf("data/version-2/snapshot.%s00000000.tmp/taken", epoch)), 0o700))
+	var touched []string
+	m.damageFiles(m.path("data/version-2/snapshot.*[^p]"), func(path string) error {
+		touched = append(touched, path)
+		return os.Chtimes(path, time.Time{}, time.Now().Add(-time.Hour))
+	})
+	m.awaitDeleted(cannotSave)
+	for _, path := range touched {
+		if _, err := os.Stat(path); err != nil {
+			t.Errorf("a touched snapshot that has no replacement: %v", err)
+		}
+	}
+}
+
+// appendTornRecord adds the first bytes of a record to a log.
+func appendTornRecord(path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	const header, start = 16, 20
+	copy(content[len(bytes.TrimRight(content, "\x00")):], content[header:header+start])
+	return os.WriteFile(path, content, 0o600)
 }
 
 func TestRealDeletedFilesIncludeLogsTruncatedUnderLoad(t *testing.T) {

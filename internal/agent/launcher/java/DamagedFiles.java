@@ -9,20 +9,26 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.zookeeper.server.persistence.Util;
 
-/** Removes truncated and overwritten files, on which a start would fail. They are only renamed until the data is saved. */
+/** Removes truncated and overwritten files, once the data is saved. Until then, logs are renamed, because a start would fail on them. */
 final class DamagedFiles {
     private final Set<File> found = new HashSet<>();
     private final Set<File> renamed = new HashSet<>();
+    /** They keep their names, because they may be intact, and a start skips a corrupt snapshot. */
+    private final Set<File> snapshots = new HashSet<>();
 
-    void add(File file) {
+    void addLog(File file) {
         found.add(file);
     }
 
-    boolean contains(File file) {
-        return found.contains(file);
+    void addSnapshot(File file) {
+        snapshots.add(file);
     }
 
-    /** Gives the files names that ZooKeeper ignores. */
+    boolean contains(File file) {
+        return found.contains(file) || snapshots.contains(file);
+    }
+
+    /** Gives the logs names that ZooKeeper ignores. */
     void rename() throws IOException {
         for (File file : new HashSet<>(found)) {
             renamed.add(rename(file));
@@ -62,7 +68,14 @@ final class DamagedFiles {
         return target;
     }
 
-    void deleteRenamed() throws IOException {
+    /** A snapshot with the zxid of the new one has been replaced by it. */
+    void delete(long newSnapshot) throws IOException {
+        for (File file : snapshots) {
+            if (Util.getZxidFromName(file.getName(), "snapshot") < newSnapshot) {
+                Files.deleteIfExists(file.toPath());
+            }
+        }
+        snapshots.clear();
         for (File file : renamed) {
             Files.deleteIfExists(file.toPath());
         }

@@ -202,7 +202,7 @@ final class DeletedFiles implements Runnable {
         }
         deletedUpTo = 0;
         if (!detect(database, tree, false) && isCurrent(database, tree)) {
-            files.damaged().deleteRenamed();
+            files.damaged().delete(files.lastSnapshot());
             unsaved = false;
             problem = "";
             attempted = System.nanoTime();

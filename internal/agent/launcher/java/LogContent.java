@@ -147,18 +147,18 @@ final class LogContent {
                 cursor.stop = cursor.offset >= length ? Stop.END : readRecord(in, cursor, buffer, checksum);
             }
         } catch (EOFException e) {
-            cursor.stop = Stop.INVALID;
+            cursor.stop = Stop.END;
         }
         return cursor.offset - start;
     }
 
-    /** Returns LIMIT after a valid record. A record that the server is writing is invalid, until a later check. */
+    /** Returns LIMIT after a valid record. As for ZooKeeper, an incomplete record is the end of the log. */
     private static Stop readRecord(DataInputStream in, Cursor cursor, ByteBuffer buffer, Adler32 checksum) throws IOException {
         in.readFully(buffer.array(), 0, Long.BYTES + Integer.BYTES);
         long expected = buffer.getLong(0);
         int length = buffer.getInt(Long.BYTES);
         if (expected >>> Integer.SIZE != 0 || length < ZXID_OFFSET + Long.BYTES) {
-            return expected == 0 && length == 0 ? Stop.END : Stop.INVALID;
+            return length == 0 ? Stop.END : Stop.INVALID;
         }
         long zxid = 0;
         checksum.reset();
@@ -168,7 +168,10 @@ final class LogContent {
             checksum.update(buffer.array(), 0, count);
             zxid = left == length ? buffer.getLong(ZXID_OFFSET) : zxid;
         }
-        if (checksum.getValue() != expected || in.read() != END_OF_RECORD) {
+        if (in.read() != END_OF_RECORD) {
+            return Stop.END;
+        }
+        if (checksum.getValue() != expected) {
             return Stop.INVALID;
         }
         cursor.offset += FRAME_BYTES + (long) length;

@@ -96,7 +96,7 @@ final class NeededFiles {
                 if (!content.hasInode(attributes.fileKey())) {
                     missing = log;
                 } else if (damaged.contains(log) || !content.isIntact(attributes, written, budget)) {
-                    damaged.add(log);
+                    damaged.addLog(log);
                     missing = log;
                 } else {
                     present.put(log, content);
@@ -158,7 +158,7 @@ final class NeededFiles {
     File missingData() {
         File changed = LastSnapshot.damaged();
         if (changed != null) {
-            damaged.add(changed);
+            damaged.addSnapshot(changed);
             return changed;
         }
         long snapshot = lastSnapshot();
@@ -182,7 +182,7 @@ final class NeededFiles {
     }
 
     /** Returns the zxid of the snapshot that was last loaded or completed, or -1. */
-    private long lastSnapshot() {
+    long lastSnapshot() {
         SnapshotInfo snapshot = peer.getTxnFactory().getLastSnapshotInfo();
         return snapshot == null ? -1 : snapshot.zxid;
     }
