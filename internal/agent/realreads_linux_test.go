@@ -45,6 +45,7 @@ func TestRealReadsFitTheHeap(t *testing.T) {
 			e.check("pipelined reads", (*heavyReads).pipelinedReads)
 			e.check("paused clients", (*heavyReads).pausedClients)
 			e.check("reads behind writes", (*heavyReads).readsBehindWrites)
+			e.check("a client that sends before it reads", (*heavyReads).sendBeforeReading)
 			e.check("multiRead", (*heavyReads).multiReads)
 			e.check("paused watchers", (*heavyReads).pausedWatchers)
 			e.check("a frozen client", (*heavyReads).frozenClient)
@@ -78,7 +79,7 @@ func (s readSetup) start(t *testing.T) *heavyReads {
 		spec.properties += nettyFactory + e.keyStores()
 	}
 	if s.netty == "unified" {
-		spec.properties += "client.portUnification=true\n"
+		spec.properties += "client.portUnification=true\nauthProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider\n"
 	}
 	e.all = spec.configure(t, 3)
 	for _, m := range e.all {
@@ -116,7 +117,7 @@ func (e *heavyReads) keyStores() string {
 	converted, err := keys.PairIn(dir)
 	require.NoError(e.t, err)
 	zkserver.WriteFiles(e.t, dir, map[string][]byte{"pair.pem": converted, "trust.pem": issuer.PEM})
-	return fmt.Sprintf("ssl.authProvider=x509\nssl.hostnameVerification=false\nssl.keyStore.location=%s/pair.pem\nssl.trustStore.location=%[1]s/trust.pem\n", dir)
+	return fmt.Sprintf("ssl.hostnameVerification=false\nssl.keyStore.location=%s/pair.pem\nssl.trustStore.location=%[1]s/trust.pem\n", dir)
 }
 
 const nameBytes = 236
@@ -263,6 +264,14 @@ func (e *heavyReads) readsBehindWrites() {
 			e.clients.Go(func() error { return client.run(readPause/2, all...) })
 		}
 	}
+}
+
+// Such a client would wait forever for a server that only stops reading.
+func (e *heavyReads) sendBeforeReading() {
+	write := exchange{kind: wireSetData, body: slices.Concat(wireText("/other"), wireText(make([]byte, znodeSize)), wireInt(-1)), size: statBytes}
+	requests := slices.Repeat([]exchange{e.znodes[0], write}, e.heap/4/znodeSize)
+	client := e.open(inMode(e.all, "leader"), longSession)
+	require.NoError(e.t, client.SetWriteDeadline(time.Now().Add(time.Minute)), client.send(requests), client.receive(requests))
 }
 
 func multiReadOf(reads ...exchange) exchange {

@@ -56,9 +56,13 @@ final class RequestReader {
     boolean wantsInput() {
         LargeRequests.Ticket current = ticket;
         if (delayed) {
-            return heldBytes < HeapBudget.LARGE || ALL_HELD.get() < HeapBudget.delayedRequests();
+            return mayReadAhead();
         }
         return !throttled && heldBytes == 0 && (current == null || current.isAdmitted());
+    }
+
+    private boolean mayReadAhead() {
+        return heldBytes < HeapBudget.LARGE || ALL_HELD.get() < HeapBudget.delayedRequests();
     }
 
     /** Returns the bytes that the current request still lacks. */
@@ -71,6 +75,9 @@ final class RequestReader {
         advance(input);
         if (delayed) {
             LauncherConnection.touch(client);
+            if (!mayReadAhead()) {
+                resume();
+            }
         }
     }
 
@@ -156,10 +163,10 @@ final class RequestReader {
     }
 
     private boolean isAdmitted() {
-        if (!responses.admitsRequest()) {
+        if (!responses.admitsRequest(!mayReadAhead())) {
             delayed = true;
         }
-        if (delayed && responses.admitsRequest()) { // sent may have missed the flag
+        if (delayed && responses.admitsRequest(!mayReadAhead())) { // sent may have missed the flag
             delayed = false;
         }
         return !delayed;

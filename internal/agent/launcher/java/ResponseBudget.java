@@ -52,6 +52,11 @@ final class ResponseBudget {
         return pending < HeapBudget.LARGE || pending < (HeapBudget.responses() / 2 - used() - reserved.get()) / 8;
     }
 
+    /** Reports whether a connection that cannot be slowed down without losing its pings may exceed its allowance. */
+    boolean hasPlenty() {
+        return used() + reserved.get() < HeapBudget.responses() * 3 / 8;
+    }
+
     /** Is called before an event or a large response is queued, which cannot be put off. It must not run in an I/O thread. */
     void makeRoom(ZKDatabase database) {
         long limit = HeapBudget.responses();

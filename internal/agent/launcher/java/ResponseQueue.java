@@ -56,8 +56,8 @@ final class ResponseQueue {
         return System.nanoTime() - progressAt > ResponseBudget.PATIENCE_NANOS;
     }
 
-    boolean admitsRequest() {
-        return budget.admits(pending);
+    boolean admitsRequest(boolean urgent) {
+        return budget.admits(pending) || (urgent && budget.hasPlenty());
     }
 
     /** Counts a response before its request is submitted. If it returns false, the connection is resumed when it can try again. */
