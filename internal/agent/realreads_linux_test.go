@@ -46,6 +46,7 @@ func TestRealReadsFitTheHeap(t *testing.T) {
 			e.check("paused clients", (*heavyReads).pausedClients)
 			e.check("reads behind writes", (*heavyReads).readsBehindWrites)
 			e.check("a client that sends before it reads", (*heavyReads).sendBeforeReading)
+			e.check("small responses", (*heavyReads).smallResponses)
 			e.check("multiRead", (*heavyReads).multiReads)
 			e.check("paused watchers", (*heavyReads).pausedWatchers)
 			e.check("a frozen client", (*heavyReads).frozenClient)
@@ -53,6 +54,7 @@ func TestRealReadsFitTheHeap(t *testing.T) {
 				t.Error("a connection was closed although there was memory for it")
 			}
 			e.check("a stalled watcher", (*heavyReads).stalledWatcher)
+			e.check("a listing of most of the heap", (*heavyReads).longListing)
 		})
 	}
 }
@@ -272,6 +274,45 @@ func (e *heavyReads) sendBeforeReading() {
 	requests := slices.Repeat([]exchange{e.znodes[0], write}, e.heap/4/znodeSize)
 	client := e.open(inMode(e.all, "leader"), longSession)
 	require.NoError(e.t, client.SetWriteDeadline(time.Now().Add(time.Minute)), client.send(requests), client.receive(requests))
+}
+
+// The reads are all admitted while they wait for the write, unless they are counted.
+func (e *heavyReads) smallResponses() {
+	const size, reads = 16_000, 500
+	require.NoError(e.t, second(e.admin.Create("/small", make([]byte, size), 0, anyone)))
+	write := exchange{kind: wireSetData, body: slices.Concat(wireText("/other"), wireText(""), wireInt(-1)), size: statBytes}
+	requests := append([]exchange{write}, slices.Repeat([]exchange{{kind: wireGetData, body: wirePath("/small"), size: 4 + size + statBytes}}, reads)...)
+	var clients []*pipeline
+	for range 2 * e.heap / size / reads {
+		client := e.open(inMode(e.all, "leader"), longSession)
+		require.NoError(e.t, client.send(requests))
+		clients = append(clients, client)
+		time.Sleep(100 * time.Millisecond)
+	}
+	for _, client := range clients {
+		e.clients.Go(func() error { return client.receive(requests) })
+	}
+}
+
+// The tree has each name twice, so a copy of the listing would not fit beside it. A cleanup needs that listing.
+func (e *heavyReads) longListing() {
+	const name, perWrite = 4000, 100
+	zkserver.Create(e.t, e.admin, "/leak")
+	children := 0
+	for ; children < e.heap/4/name; children += perWrite {
+		var batch []any
+		for n := range perWrite {
+			batch = append(batch, &zk.CreateRequest{Path: fmt.Sprintf("/leak/%0*d", name, children+n), Acl: anyone})
+		}
+		require.NoError(e.t, second(e.admin.Multi(batch...)))
+	}
+	listing := exchange{kind: wireGetChildren, body: wirePath("/leak"), size: 4 + children*(4+name), prefix: slices.Concat(wireInt(children), wireInt(name))}
+	withStat := listing
+	withStat.kind, withStat.size = wireGetChildren2, listing.size+statBytes
+	for range 3 {
+		client := e.open(e.all[0], longSession)
+		e.clients.Go(func() error { return client.run(readPause/2, listing, withStat) })
+	}
 }
 
 func multiReadOf(reads ...exchange) exchange {

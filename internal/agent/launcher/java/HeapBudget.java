@@ -80,7 +80,7 @@ final class HeapBudget {
 
     /** A packet's length must also fit in an int. */
     static long largestResponse() {
-        return Math.min(spare() / 2, 1 << 30);
+        return Math.min(spare() / 4, 1 << 30);
     }
 
     /** Its results exist twice while they are serialized. */

@@ -13,11 +13,14 @@ import io.netty.channel.ChannelInitializer;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.server.LauncherConnection;
 import org.apache.zookeeper.server.LauncherNettyConnection;
 import org.apache.zookeeper.server.NettyServerCnxn;
 import org.apache.zookeeper.server.NettyServerCnxnFactory;
@@ -105,6 +108,7 @@ final class NettyConnection extends ChannelDuplexHandler {
         private final AtomicBoolean resuming = new AtomicBoolean();
         /** Netty has a record that the socket has not taken. */
         private boolean blocked;
+        private volatile Future<?> closing;
 
         Connection(NettyServerCnxn original) {
             super(context.channel(), original, factory);
@@ -172,13 +176,20 @@ final class NettyConnection extends ChannelDuplexHandler {
 
         @Override
         public int sendResponse(ReplyHeader header, Record record, String tag, String path, Stat stat, int type) throws IOException {
-            int length = ResponseEncoder.isCacheable(record, path) ? super.sendResponse(header, record, tag, path, stat, type) : responses.send(header, record, path);
-            responses.answered(header);
+            boolean cacheable = ResponseEncoder.isCacheable(record, path);
+            if (cacheable) {
+                responses.makeRoom();
+            }
+            int length = cacheable ? super.sendResponse(header, record, tag, path, stat, type) : responses.send(header, record, path);
+            requests.answered(header);
             return length;
         }
 
         @Override
         public void sendBuffer(ByteBuffer... buffers) {
+            if (LauncherConnection.isCloseRequest(buffers[0]) && closing == null && !isStale()) { // Netty's connections never expire
+                closing = context.executor().schedule(() -> close(DisconnectReason.CONNECTION_EXPIRED), Math.max(getSessionTimeout(), 1000), TimeUnit.MILLISECONDS);
+            }
             responses.send(buffers);
         }
 
@@ -186,6 +197,9 @@ final class NettyConnection extends ChannelDuplexHandler {
         @Override
         public void close() {
             super.close();
+            if (closing != null) {
+                closing.cancel(false);
+            }
             responses.discard();
             resumeReading(); // the reader of a closed connection frees its memory
             execute(() -> {

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.jute.BinaryInputArchive;
+import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.server.LauncherConnection;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -48,6 +49,13 @@ final class RequestReader {
     void unthrottle() {
         if (throttled || awaitsIdle) {
             throttled = false;
+            connection.resumeReading();
+        }
+    }
+
+    /** Is called after each response. The socket may have taken it before its reservation ended. */
+    void answered(ReplyHeader header) {
+        if (responses.answered(header) || delayed) {
             connection.resumeReading();
         }
     }
@@ -163,12 +171,11 @@ final class RequestReader {
     }
 
     private boolean isAdmitted() {
-        if (!responses.admitsRequest(!mayReadAhead())) {
-            delayed = true;
+        if (!delayed && responses.admitsRequest(false)) {
+            return true;
         }
-        if (delayed && responses.admitsRequest(!mayReadAhead())) { // sent may have missed the flag
-            delayed = false;
-        }
+        delayed = true; // before the second check, so that a concurrent call of sent finds the flag
+        delayed = !responses.admitsRequest(!mayReadAhead());
         return !delayed;
     }
 
@@ -180,7 +187,7 @@ final class RequestReader {
                 throw new IOException("ZooKeeperServer not running");
             }
             ResponseEstimate estimate = new ResponseEstimate(complete, server.getZKDatabase());
-            if (isOutdated(estimate) || (estimate.needsReservation() && !responses.reserve(estimate))) {
+            if (isOutdated(estimate) || ((delayed || estimate.needsReservation()) && !responses.reserve(estimate))) {
                 delayed = true;
                 return false;
             }

@@ -14,6 +14,8 @@ final class ResponseBudget {
     /** A client that has read nothing for this long is stalled. It is also the longest wait for clients that do read. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RECOUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** A stalled connection is closed first, unless another one has this many times its bytes. */
     private static final int STALLED_WEIGHT = 16;
 
@@ -24,10 +26,13 @@ final class ResponseBudget {
     /** The queues that are not short. */
     final Set<ResponseQueue> queues = ConcurrentHashMap.newKeySet();
 
-    /** The connections with a very large multiRead, of which only the first may run. */
+    /** The connections with a very large listing or multiRead, of which only the first may run. */
     private final Deque<ClientConnection> turns = new ArrayDeque<>();
     private volatile long inTree;
     private volatile long countedAt = System.nanoTime();
+    private long periodStart = System.nanoTime();
+    private long waitedAt = periodStart;
+    private long waited;
 
     private long used() {
         return unshared.get() + ResponsePart.sharedBytes();
@@ -57,7 +62,7 @@ final class ResponseBudget {
         return used() + reserved.get() < HeapBudget.responses() * 3 / 8;
     }
 
-    /** Is called before an event or a large response is queued, which cannot be put off. It must not run in an I/O thread. */
+    /** Is called before an event or a response is queued, which cannot be put off. It must not run in an I/O thread. */
     void makeRoom(ZKDatabase database) {
         long limit = HeapBudget.responses();
         if (used() <= limit || bytes(database) <= limit) {
@@ -71,7 +76,7 @@ final class ResponseBudget {
             } else if (System.nanoTime() - start > 2 * PATIENCE_NANOS) {
                 return;
             } else {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+                LockSupport.parkNanos(POLL_NANOS);
             }
         }
     }
@@ -87,12 +92,25 @@ final class ResponseBudget {
                 highest = weight;
             }
         }
-        if (worst == null || !(overdue || worst.isStalled()) || recount(database) <= target) {
+        boolean tooOften = countWait();
+        if (worst == null || !(overdue || tooOften || worst.isStalled()) || recount(database) <= target) {
             return null;
         }
         worst.evict();
         recount(database);
         return worst;
+    }
+
+    /** Reports whether slow clients have held up the server for a quarter of the current minute. */
+    private boolean countWait() {
+        long now = System.nanoTime();
+        if (now - periodStart > PERIOD_NANOS) {
+            periodStart = now;
+            waited = 0;
+        }
+        waited += Math.min(now - waitedAt, 2 * POLL_NANOS);
+        waitedAt = now;
+        return waited > PERIOD_NANOS / 4;
     }
 
     /** If it returns false, the connection is resumed in its turn. */

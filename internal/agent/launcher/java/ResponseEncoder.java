@@ -1,8 +1,10 @@
 package dev.zkensemble.launcher;
 
 import dev.zkensemble.launcher.ResponsePart.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.GetChildren2Response;
+import org.apache.zookeeper.proto.GetChildrenResponse;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
@@ -55,7 +58,7 @@ final class ResponseEncoder extends OutputStream {
             this.zxid = header.getZxid();
             this.record = record;
             List<ResponsePart> parts = packet(header, record);
-            packet = parts.size() > 1 ? parts : Collections.singletonList(new ResponsePart(Kind.EVENT, parts.get(0).bytes));
+            packet = parts.size() > 1 ? parts : Collections.singletonList(new ResponsePart(Kind.EVENT, parts.get(0).content()));
         }
     }
 
@@ -126,6 +129,41 @@ final class ResponseEncoder extends OutputStream {
         return chunked(header, listing.chunks);
     }
 
+    /** Needs four bytes for each child, so that a parent whose children fill the heap can be listed. */
+    static List<ResponsePart> longListing(ReplyHeader header, Record record, String parent) throws IOException {
+        boolean hasStat = record instanceof GetChildren2Response;
+        List<String> children = hasStat ? ((GetChildren2Response) record).getChildren() : ((GetChildrenResponse) record).getChildren();
+        ResponseEncoder stat = new ResponseEncoder(hasStat ? ((GetChildren2Response) record).getStat() : null);
+        List<ResponsePart> parts = new ArrayList<>();
+        long size = Integer.BYTES + stat.count;
+        for (int from = 0, to = 0; from < children.size(); from = to) {
+            for (int characters = 0; to < children.size() && characters < HeapBudget.LARGE; to++) {
+                characters += Integer.BYTES + children.get(to).length();
+            }
+            parts.add(new ResponsePart(parent, children.subList(from, to).toArray(new String[0])));
+            size += parts.get(parts.size() - 1).length;
+        }
+        if (size > Integer.MAX_VALUE - HEADER) {
+            throw new TooLargeException();
+        }
+        parts.add(0, new ResponsePart(Kind.START, start(header, (int) size, Integer.BYTES).putInt(children.size()).array()));
+        parts.add(new ResponsePart(Kind.END, Arrays.copyOf(stat.buffer, stat.count)));
+        return parts;
+    }
+
+    static byte[] serialize(String[] names) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(2 * HeapBudget.LARGE);
+        BinaryOutputArchive archive = BinaryOutputArchive.getArchive(bytes);
+        try {
+            for (String name : names) {
+                archive.writeString(name, null);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
     private static List<ResponsePart> packet(ReplyHeader header, Record record) throws IOException {
         ResponseEncoder body = new ResponseEncoder(record);
         if (!body.chunks.isEmpty() || body.count > HeapBudget.LARGE) {
@@ -149,7 +187,7 @@ final class ResponseEncoder extends OutputStream {
     static int size(List<ResponsePart> parts) {
         int size = 0;
         for (ResponsePart part : parts) {
-            size += part.bytes.length;
+            size += part.length;
         }
         return size;
     }

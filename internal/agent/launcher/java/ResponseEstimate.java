@@ -14,6 +14,10 @@ import org.apache.zookeeper.server.ZKDatabase;
 final class ResponseEstimate {
     /** A request begins with its xid and type. */
     static final int REQUEST_HEADER = 8;
+    /** A response up to this size needs no reservation, because each outstanding request counts as much. */
+    static final int SMALL = 512;
+    /** A listing up to this size never waits for another. */
+    private static final int ORDINARY_LISTING = 1 << 20;
     private static final int SAMPLED_NAMES = 8;
     /** ZooKeeper can count a session's ephemeral znodes only by copying their set. */
     private static final int EPHEMERALS = 256 << 10;
@@ -25,7 +29,9 @@ final class ResponseEstimate {
     long bytes;
     /** The events that precede the response are a part of it. */
     boolean setsWatches;
-    /** ZooKeeper copies all results of a multiRead, and its threads must not do that for several very large ones at once. */
+    /** The znode that the request reads. */
+    String path;
+    /** ZooKeeper copies a listing and all results of a multiRead. Its threads must not do that for several very large ones at once. */
     boolean runsAlone;
     boolean refused;
     /** The number of operations in a multiRead. */
@@ -50,12 +56,13 @@ final class ResponseEstimate {
             // The request is malformed, or the znode's ACL was just removed. ZooKeeper answers with an error.
         }
         refused = type == OpCode.multiRead && bytes > HeapBudget.largestMultiRead();
-        runsAlone = type == OpCode.multiRead && !refused && bytes > HeapBudget.largestMultiRead() / 4 / THREADS;
+        boolean copies = type == OpCode.multiRead || ((type == OpCode.getChildren || type == OpCode.getChildren2) && bytes > ORDINARY_LISTING);
+        runsAlone = copies && !refused && bytes > HeapBudget.largestMultiRead() / 4 / THREADS;
         bytes = refused ? 0 : bytes;
     }
 
     boolean needsReservation() {
-        return bytes > HeapBudget.LARGE || runsAlone || refused;
+        return bytes > SMALL || runsAlone || refused;
     }
 
     /** Returns a multiRead without operations, so that the error keeps its place among the responses. */
@@ -73,12 +80,13 @@ final class ResponseEstimate {
         }
     }
 
-    private static long sizeOf(int type, ByteBuffer input, ZKDatabase database) {
+    private long sizeOf(int type, ByteBuffer input, ZKDatabase database) {
         int length = input.getInt();
         if (length < 0 || length > input.remaining()) {
             throw new BufferUnderflowException();
         }
-        DataNode node = database.getNode(new String(input.array(), input.position(), length, StandardCharsets.UTF_8));
+        path = new String(input.array(), input.position(), length, StandardCharsets.UTF_8);
+        DataNode node = database.getNode(path);
         input.position(input.position() + length);
         if (node == null) {
             return 0;

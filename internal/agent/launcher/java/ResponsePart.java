@@ -22,6 +22,8 @@ final class ResponsePart {
         CHUNK,
         /** A znode's own array. */
         DATA,
+        /** Names of a very long listing, which refer to the tree's strings and are serialized when they are sent. */
+        NAMES,
         /** The request to close the connection after the earlier parts. */
         CLOSE
     }
@@ -33,25 +35,37 @@ final class ResponsePart {
     private static final AtomicLong SHARED_BYTES = new AtomicLong();
 
     final Kind kind;
-    final byte[] bytes;
-    /** Only DATA has one. */
+    final int length;
+    private final byte[] bytes;
+    private final String[] names;
+    /** The znode of DATA, or the parent of NAMES. */
     private final String path;
     private final int hash;
     private volatile int users;
 
     ResponsePart(Kind kind, byte[] bytes) {
-        this(kind, bytes, null, kind == Kind.CHUNK ? checksum(bytes) : 0);
+        this(kind, bytes, null, null, kind == Kind.CHUNK ? checksum(bytes) : 0);
     }
 
     ResponsePart(String path, byte[] data) {
-        this(Kind.DATA, data, path, System.identityHashCode(data));
+        this(Kind.DATA, data, null, path, System.identityHashCode(data));
     }
 
-    private ResponsePart(Kind kind, byte[] bytes, String path, int hash) {
+    ResponsePart(String parent, String[] names) {
+        this(Kind.NAMES, null, names, parent, Arrays.hashCode(names));
+    }
+
+    private ResponsePart(Kind kind, byte[] bytes, String[] names, String path, int hash) {
         this.kind = kind;
         this.bytes = bytes;
         this.path = path;
         this.hash = hash;
+        this.names = names;
+        length = content().length;
+    }
+
+    byte[] content() {
+        return names == null ? bytes : ResponseEncoder.serialize(names);
     }
 
     private static int checksum(byte[] bytes) {
@@ -69,10 +83,14 @@ final class ResponsePart {
     static long bytesInTree(ZKDatabase database) {
         long total = 0;
         for (ResponsePart part : QUEUED.keySet()) {
-            DataNode node = part.path == null ? null : database.getNode(part.path);
-            total += node != null && node.getData() == part.bytes ? part.cost() - part.path.length() : 0;
+            DataNode node = part.path == null ? null : database.getNode(part.firstZnode());
+            total += node != null && (part.names != null || node.getData() == part.bytes) ? part.contentCost() : 0;
         }
         return total;
+    }
+
+    private String firstZnode() {
+        return names == null ? path : (path.equals("/") ? "" : path) + "/" + names[0];
     }
 
     boolean endsPacket() {
@@ -80,7 +98,7 @@ final class ResponsePart {
     }
 
     private boolean isLarge() {
-        return kind == Kind.CHUNK || kind == Kind.DATA;
+        return kind == Kind.CHUNK || kind == Kind.DATA || kind == Kind.NAMES;
     }
 
     private boolean isShared() {
@@ -88,8 +106,14 @@ final class ResponsePart {
     }
 
     private long cost() {
-        long array = bytes.length < REGION / 2 ? bytes.length : (bytes.length / REGION + 1L) * REGION;
-        return HeapBudget.OBJECT + array + (path == null ? 0 : path.length());
+        return HeapBudget.OBJECT + contentCost() + (names != null ? (long) Integer.BYTES * names.length : path != null ? path.length() : 0);
+    }
+
+    private long contentCost() {
+        if (names != null) {
+            return length + (long) HeapBudget.OBJECT * names.length;
+        }
+        return length < REGION / 2 ? length : (length / REGION + 1L) * REGION;
     }
 
     /** Returns the heap that each queue needs for this part, with its slot in an array that grows by doubling. */
@@ -120,7 +144,8 @@ final class ResponsePart {
         if (!(other instanceof ResponsePart) || ((ResponsePart) other).kind != kind) {
             return false;
         }
-        return kind == Kind.DATA ? ((ResponsePart) other).bytes == bytes : Arrays.equals(((ResponsePart) other).bytes, bytes);
+        ResponsePart part = (ResponsePart) other;
+        return kind == Kind.DATA ? part.bytes == bytes : Arrays.equals(part.bytes, bytes) && Arrays.equals(part.names, names);
     }
 
     @Override

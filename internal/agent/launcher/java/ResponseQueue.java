@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.proto.GetChildren2Response;
+import org.apache.zookeeper.proto.GetChildrenResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.SetSASLResponse;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.apache.zookeeper.server.LauncherConnection;
 import org.apache.zookeeper.server.ServerCnxn;
@@ -35,7 +38,8 @@ final class ResponseQueue {
     private long charged;
     private boolean registered;
     private boolean closed;
-    private boolean hasTurn;
+    /** The connection has asked for a turn, and a submitted request uses that turn. */
+    private boolean hasTurn, usesTurn;
     /** The unsent bytes. */
     private volatile long size;
     /** The queued and expected responses. Events are left out, or a steady flow of them would hold back all requests. */
@@ -57,7 +61,12 @@ final class ResponseQueue {
     }
 
     boolean admitsRequest(boolean urgent) {
-        return budget.admits(pending) || (urgent && budget.hasPlenty());
+        return budget.admits(pending + client.getOutstandingRequests() * ResponseEstimate.SMALL) || (urgent && budget.hasPlenty());
+    }
+
+    /** Is called before a response that ZooKeeper serializes itself. */
+    void makeRoom() {
+        budget.makeRoom(LauncherConnection.serverOf(client).getZKDatabase());
     }
 
     /** Counts a response before its request is submitted. If it returns false, the connection is resumed when it can try again. */
@@ -66,13 +75,13 @@ final class ResponseQueue {
             return false;
         }
         if (estimate.runsAlone) {
-            if (expected.stream().anyMatch(earlier -> earlier.runsAlone)) {
-                return false;
-            }
             hasTurn = true;
-            if (!budget.takeTurn(connection)) {
+            if (usesTurn || !budget.takeTurn(connection)) {
                 return false;
             }
+            usesTurn = true;
+        } else if (!usesTurn) {
+            endTurn(); // the response may have shrunk while the request waited
         }
         expected.add(estimate);
         pending += estimate.bytes;
@@ -87,10 +96,10 @@ final class ResponseQueue {
         try {
             if (!client.isStale()) {
                 List<ResponsePart> packet = encode(header, record, path);
-                if (packet.size() > 1 || record instanceof WatcherEvent) {
-                    budget.makeRoom(server.getZKDatabase());
-                }
                 length = ResponseEncoder.size(packet) - Integer.BYTES;
+                if (record != null && !(record instanceof SetSASLResponse)) { // I/O threads send these two
+                    makeRoom();
+                }
                 server.serverStats().updateClientResponseSize(length);
                 add(packet);
             }
@@ -107,8 +116,12 @@ final class ResponseQueue {
         if (record instanceof WatcherEvent && (next == null || !next.setsWatches)) {
             return ResponseEncoder.event(header, (WatcherEvent) record);
         }
+        boolean reserved = next != null && next.xid == header.getXid();
         try {
-            return next != null && next.refused && next.xid == header.getXid() ? refusal(header) : ResponseEncoder.response(header, record, path);
+            if (reserved && next.runsAlone && (record instanceof GetChildrenResponse || record instanceof GetChildren2Response)) {
+                return ResponseEncoder.longListing(header, record, next.path);
+            }
+            return reserved && next.refused ? refusal(header) : ResponseEncoder.response(header, record, path);
         } catch (ResponseEncoder.TooLargeException e) {
             return refusal(header);
         }
@@ -124,23 +137,29 @@ final class ResponseQueue {
         return expected.peek();
     }
 
-    /** Ends a reservation, if the response had one. Responses have the order of their requests. */
-    void answered(ReplyHeader header) {
+    /** Ends a reservation, if the response had one. Responses have the order of their requests. It reports whether that was a large one. */
+    boolean answered(ReplyHeader header) {
         ResponseEstimate estimate;
         synchronized (this) {
             estimate = expected.peek();
             if (estimate == null || estimate.xid != header.getXid()) {
-                return;
+                return false;
             }
             expected.remove();
             pending -= estimate.bytes;
             budget.reserved.addAndGet(-estimate.bytes);
             if (estimate.runsAlone) {
-                hasTurn = false;
-                budget.endTurn(connection);
+                endTurn();
             }
         }
-        connection.resumeReading();
+        return estimate.runsAlone || estimate.bytes > HeapBudget.LARGE;
+    }
+
+    private void endTurn() {
+        if (hasTurn) {
+            hasTurn = usesTurn = false;
+            budget.endTurn(connection);
+        }
     }
 
     /** Replaces ServerCnxn.sendBuffer, which gets one small packet that ZooKeeper has serialized. */
@@ -168,7 +187,7 @@ final class ResponseQueue {
             }
             for (ResponsePart part : packet) {
                 parts.add(part.retain());
-                size += part.bytes.length;
+                size += part.length;
                 count(part, 1);
             }
             if (!registered && size > HeapBudget.LARGE) {
@@ -184,7 +203,7 @@ final class ResponseQueue {
     private void count(ResponsePart part, int sign) {
         heap += sign * part.queueCost();
         if (part.kind != Kind.EVENT) {
-            pending += sign * (part.bytes.length + (long) HeapBudget.OBJECT);
+            pending += sign * (part.length + (long) HeapBudget.OBJECT);
         }
     }
 
@@ -213,7 +232,7 @@ final class ResponseQueue {
             if (part.kind == Kind.CLOSE) {
                 return;
             }
-            target.put(part.bytes, from, Math.min(part.bytes.length - from, target.remaining()));
+            target.put(part.content(), from, Math.min(part.length - from, target.remaining()));
         }
     }
 
@@ -226,9 +245,9 @@ final class ResponseQueue {
         size -= sent;
         offset += sent;
         progressAt = System.nanoTime();
-        while (!parts.isEmpty() && parts.element().kind != Kind.CLOSE && parts.element().bytes.length <= offset) {
+        while (!parts.isEmpty() && parts.element().kind != Kind.CLOSE && parts.element().length <= offset) {
             ResponsePart part = parts.remove();
-            offset -= part.bytes.length;
+            offset -= part.length;
             packets += part.endsPacket() ? 1 : 0;
             count(part, -1);
             part.release();
@@ -263,10 +282,7 @@ final class ResponseQueue {
         heap = 0;
         charge();
         budget.queues.remove(this);
-        if (hasTurn) {
-            hasTurn = false;
-            budget.endTurn(connection);
-        }
+        endTurn();
     }
 
     private String describe() {
