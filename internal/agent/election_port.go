@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"context"
 	"errors"
 	"net"
 	"slices"
@@ -47,7 +46,7 @@ func (a *Agent) refusesVotes() bool {
 	if progress.Listens(int(a.pid.Load()), own.ElectionPort) {
 		return false
 	}
-	conn, err := (&net.Dialer{Timeout: localDialTimeout}).DialContext(context.Background(), "tcp", net.JoinHostPort(own.Host, strconv.Itoa(own.ElectionPort)))
+	conn, err := net.DialTimeout("tcp", net.JoinHostPort(own.Host, strconv.Itoa(own.ElectionPort)), localDialTimeout) //nolint:noctx // a state report has no context
 	if err == nil {
 		_ = conn.Close() // nothing was sent
 	}

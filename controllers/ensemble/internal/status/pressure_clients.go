@@ -11,7 +11,7 @@ import (
 
 var (
 	watchThreshold = threshold{begin: 0.30, end: 0.20}               // of the heap for long-lived data
-	fullThreshold  = threshold{begin: 0.995, end: 0.99}               // of the limit at which the ensemble refuses growth
+	fullThreshold  = threshold{begin: 0.995, end: 0.99}              // of the limit at which the ensemble refuses growth
 	znodeThreshold = threshold{begin: 0.80, end: agentapi.NearLimit} // of jute.maxbuffer, or of a counter's range
 )
 
