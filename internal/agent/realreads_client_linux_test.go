@@ -39,6 +39,10 @@ type exchange struct {
 	events int    // that precede the response
 }
 
+func pauseClient(d time.Duration) {
+	time.Sleep(d) //nolint:forbidigo // A client's pauses are a part of the load.
+}
+
 func wireInt[T int | int32](n T) []byte { return binary.BigEndian.AppendUint32(nil, uint32(n)) }
 
 func wireText[T string | []byte](text T) []byte { return append(wireInt(len(text)), text...) }
@@ -71,7 +75,7 @@ func openPipeline(t *testing.T, port int, config *tls.Config, timeout time.Durat
 // ping keeps the session until the connection is closed.
 func (p *pipeline) ping() *pipeline {
 	go func() {
-		for err := error(nil); err == nil; time.Sleep(time.Second) {
+		for err := error(nil); err == nil; pauseClient(time.Second) {
 			_, err = p.Write(wireFrame(pingXid, wirePing, nil))
 		}
 	}()
@@ -142,10 +146,10 @@ func (p *pipeline) receiveEvents(count int, prefix func(n int) []byte) error {
 }
 
 // run sends the requests, and begins to read after a pause.
-func (p *pipeline) run(pause time.Duration, all ...exchange) error {
+func (p *pipeline) run(wait time.Duration, all ...exchange) error {
 	sent := make(chan error, 1)
 	go func() { sent <- p.send(all) }()
-	time.Sleep(pause)
+	pauseClient(wait)
 	if err := p.receive(all); err != nil {
 		return err
 	}

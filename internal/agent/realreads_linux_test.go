@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
@@ -166,7 +167,7 @@ func (e *heavyReads) check(name string, load func(*heavyReads)) {
 		var others errgroup.Group
 		for _, m := range e.all {
 			client := e.open(m, longSession)
-			others.Go(func() error { return e.keepWorking(t, client) })
+			others.Go(func() error { return e.keepWorking(t.Context(), client) })
 		}
 		t.Cleanup(func() {
 			if err := others.Wait(); err != nil {
@@ -187,11 +188,11 @@ func (e *heavyReads) check(name string, load func(*heavyReads)) {
 	}
 }
 
-func (e *heavyReads) keepWorking(t *testing.T, client *pipeline) error {
+func (e *heavyReads) keepWorking(ctx context.Context, client *pipeline) error {
 	write := exchange{kind: wireSetData, body: slices.Concat(wireText("/other"), wireText(""), wireInt(-1)), size: statBytes}
-	for ; t.Context().Err() == nil; time.Sleep(200 * time.Millisecond) {
+	for ; ctx.Err() == nil; pauseClient(200 * time.Millisecond) {
 		start := time.Now()
-		if err := client.run(0, write, e.znodes[0]); err != nil && t.Context().Err() == nil {
+		if err := client.run(0, write, e.znodes[0]); err != nil && ctx.Err() == nil {
 			return err
 		}
 		if took := time.Since(start); took > readPause-time.Second {
@@ -287,7 +288,7 @@ func (e *heavyReads) smallResponses() {
 		client := e.open(inMode(e.all, "leader"), longSession)
 		require.NoError(e.t, client.send(requests))
 		clients = append(clients, client)
-		time.Sleep(100 * time.Millisecond)
+		pauseClient(100 * time.Millisecond)
 	}
 	for _, client := range clients {
 		e.clients.Go(func() error { return client.receive(requests) })
@@ -377,7 +378,7 @@ func (e *heavyReads) pausedWatchers() {
 	}
 	write, prefix := e.causeEvents("/watched", count)
 	require.NoError(e.t, write())
-	time.Sleep(readPause / 2)
+	pauseClient(readPause / 2)
 	for _, client := range watchers {
 		e.clients.Go(func() error { return client.receiveEvents(count, prefix) })
 	}

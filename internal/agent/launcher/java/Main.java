@@ -91,6 +91,7 @@ public final class Main extends QuorumPeerMain {
             Report.REFUSED.writeAndExit("the launcher's self-test failed: " + e);
         }
         NioConnections.install();
+        NettyConnection.disableHeapPools();
         super.runFromConfig(config);
     }
 

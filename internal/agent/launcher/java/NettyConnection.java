@@ -42,6 +42,11 @@ final class NettyConnection extends ChannelDuplexHandler {
         this.budget = budget;
     }
 
+    /** With TLS, each event loop would keep a pool of 4 MiB in the heap, outside of every share. */
+    static void disableHeapPools() {
+        System.getProperties().putIfAbsent("io.netty.allocator.numHeapArenas", "0");
+    }
+
     static Field bootstrapField() throws NoSuchFieldException {
         return Internals.field(NettyServerCnxnFactory.class, "bootstrap");
     }
