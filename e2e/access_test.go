@@ -24,7 +24,7 @@ import (
 
 var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "access"), func() {
 	var (
-		zk      = Running("required", serverLines(v1alpha1.ServerLinesWithClientPorts)).Knowing(5, 0)
+		zk      = Running("required", QuorumTLS(v1alpha1.QuorumTLSDisabled), serverLines(v1alpha1.ServerLinesWithClientPorts)).Knowing(5, 0)
 		company *certs.Authority
 		plugin  string
 	)
@@ -107,7 +107,7 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		from := time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.TLS, s.Authentication = v1alpha1.TLS{}, v1alpha1.Authentication{}
-		}))
+		}, QuorumTLS(v1alpha1.QuorumTLSDisabled)))
 		must(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, certificateSecret, metav1.DeleteOptions{}))
 		zk.awaitTLSStage(ctx, "")
 		zk.expectRolls(from, 3)
@@ -151,6 +151,7 @@ var _ = Describe("An ensemble created with required TLS and authentication", Ord
 
 // requireAll requires TLS and client authentication.
 func requireAll(s *v1alpha1.ZooKeeperEnsembleSpec) {
+	defaultQuorumTLS(s)
 	offerTLS(s)
 	s.TLS.Client.Mode, s.ServerLines = v1alpha1.ClientTLSRequired, ""
 	if s.Authentication.RequireAnyOf == nil {
