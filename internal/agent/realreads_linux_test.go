@@ -4,9 +4,11 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -26,6 +28,7 @@ const (
 	// A client pauses for longer than the session timeout, and for longer than a server waits for a stalled client.
 	readPause, shortSession, longSession = 8 * time.Second, 6 * time.Second, 90 * time.Second
 	closedForMemory                      = "responses and watch events wait for it"
+	marshallingError                     = -5
 )
 
 // readSetup is a leader, a follower and an observer. Each load asks for more than the heap.
@@ -49,6 +52,9 @@ func TestRealReadsFitTheHeap(t *testing.T) {
 			e.check("a client that sends before it reads", (*heavyReads).sendBeforeReading)
 			e.check("small responses", (*heavyReads).smallResponses)
 			e.check("multiRead", (*heavyReads).multiReads)
+			if s.heap == smallHeap { // with more, the limits of ZooKeeper 3.9.7 apply first
+				e.check("a multiRead of a znode that another client fills", (*heavyReads).overtakenMultiRead)
+			}
 			e.check("paused watchers", (*heavyReads).pausedWatchers)
 			e.check("a frozen client", (*heavyReads).frozenClient)
 			if slices.ContainsFunc(e.all, func(m *realPod) bool { return m.Logged(closedForMemory) }) {
@@ -329,7 +335,6 @@ func multiReadOf(reads ...exchange) exchange {
 
 func (e *heavyReads) multiReads() {
 	refused := func(read exchange) exchange {
-		const marshallingError = -5
 		return exchange{kind: wireMultiRead, body: multiReadOf(slices.Repeat([]exchange{read}, 20_000)...).body, code: marshallingError}
 	}
 	large := multiReadOf(append(slices.Clone(e.znodes), listingOf("/list", e.children))...)
@@ -342,6 +347,31 @@ func (e *heavyReads) multiReads() {
 			client := e.open(m, longSession)
 			e.clients.Go(func() error { return client.run(time.Second, all...) })
 		}
+	}
+}
+
+// The follower admits the multiRead while the znode is empty, and runs it after both writes.
+func (e *heavyReads) overtakenMultiRead() {
+	zkserver.Create(e.t, e.admin, "/overtaken")
+	set := func(path string, size int) exchange {
+		return exchange{kind: wireSetData, body: slices.Concat(wireText(path), wireText(make([]byte, size)), wireInt(-1)), size: statBytes}
+	}
+	reads := slices.Repeat([]exchange{{kind: wireGetData, body: wirePath("/overtaken")}}, 2*e.heap/znodeSize)
+	fill := []exchange{set("/overtaken", znodeSize)}
+	read := []exchange{set("/other", 0), {kind: wireMultiRead, body: multiReadOf(reads...).body, code: marshallingError}, e.znodes[0]}
+	leader, follower := inMode(e.all, "leader"), inMode(e.all, "follower")
+	writer, reader := e.open(follower, longSession), e.open(follower, longSession)
+
+	leader.signalServer(syscall.SIGSTOP)
+	pauseClient(500 * time.Millisecond) // its threads do not all stop at once
+	sent := writer.send(fill)
+	pauseClient(500 * time.Millisecond)
+	sent = errors.Join(sent, reader.send(read))
+	pauseClient(500 * time.Millisecond)
+	leader.signalServer(syscall.SIGCONT)
+	require.NoError(e.t, sent, writer.receive(fill), reader.receive(read))
+	if !follower.Logged("The response of a multiRead is too large") {
+		e.t.Error("the multiRead was not stopped while it ran")
 	}
 }
 

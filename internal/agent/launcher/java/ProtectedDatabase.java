@@ -7,6 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.KeeperException.NoNodeException;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.ExitCode;
 import org.apache.zookeeper.server.Request;
@@ -46,6 +49,13 @@ class ProtectedDatabase extends HistoryDatabase {
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
         epochFiles = new EpochFiles(files);
+    }
+
+    @Override
+    public byte[] getData(String path, Stat stat, Watcher watcher) throws NoNodeException {
+        byte[] data = super.getData(path, stat, watcher);
+        ReadCounter.add(data == null ? 0 : data.length);
+        return data;
     }
 
     @Override

@@ -55,6 +55,7 @@ final class RequestReader {
 
     /** Is called after each response. The socket may have taken it before its reservation ended. */
     void answered(ReplyHeader header) {
+        ReadCounter.reset();
         if (responses.answered(header) || delayed) {
             connection.resumeReading();
         }

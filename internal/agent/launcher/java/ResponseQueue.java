@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.proto.GetChildren2Response;
 import org.apache.zookeeper.proto.GetChildrenResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
@@ -121,7 +122,8 @@ final class ResponseQueue {
             if (reserved && next.runsAlone && (record instanceof GetChildrenResponse || record instanceof GetChildren2Response)) {
                 return ResponseEncoder.longListing(header, record, next.path);
             }
-            return reserved && next.refused ? refusal(header) : ResponseEncoder.response(header, record, path);
+            boolean stopped = header.getErr() == Code.MARSHALLINGERROR.intValue() && record instanceof MultiResponse; // see ReadCounter
+            return stopped || (reserved && next.refused) ? refusal(header) : ResponseEncoder.response(header, record, path);
         } catch (ResponseEncoder.TooLargeException e) {
             return refusal(header);
         }
