@@ -174,7 +174,13 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 		failing := slices.Max(zk.Followers())
 		over, recovered := zk.DisturbOperator("upgrade to a missing agent, and go back"), zk.Disturb("its agent is missing", failing)
 		zk.cluster.changeOperator(ctx, func(c *corev1.Container) { setArgument(c, agentImageFlag, missingImage) })
-		zk.AwaitNewPod(ctx, named(before, zk.Member(failing)), 2*time.Minute)
+		Await(ctx, 2*time.Minute, "the first member has the missing agent", func(ctx context.Context) error {
+			pod, err := zk.podNamed(ctx, zk.Member(failing))
+			if err == nil && agentImage(pod) != missingImage {
+				err = fmt.Errorf("its agent is %s", agentImage(pod))
+			}
+			return err
+		})
 		Hold(ctx, 20*time.Second, "the update stops at the first member", zk.allUntouched(before, zk.Member(failing)))
 		zk.cluster.InstallOperator(ctx, next)
 		zk.AwaitHealthy(ctx, 3*time.Minute)
