@@ -76,7 +76,7 @@ func expectSameData(all []*realPod) (usage *agentapi.TreeUsage) {
 			state, _ := m.state()
 			previous := usage
 			usage = state.Tree
-			return usage == nil || previous != nil && (usage.Data != previous.Data || usage.DataLimit != previous.DataLimit)
+			return usage == nil || (previous != nil && (usage.Data != previous.Data || usage.DataLimit != previous.DataLimit))
 		})
 	})
 	for _, m := range all {
