@@ -27,7 +27,9 @@ var _ = Describe("Servers that only collect garbage", Ordered, Label("failures",
 
 	It("report HeapExhausted, and get more memory without losing a write", func(ctx SpecContext) {
 		over := zk.Disturb("fill the heap", zk.Ordinals()...)
-		must(grow(ctx, 28_000, 90*time.Second))
+		for range 7 { // the probe limits the time of each call
+			must(grow(ctx, 4000, 90*time.Second))
+		}
 		var member v1alpha1.MemberStatus
 		Await(ctx, 90*time.Second, "a member reports HeapExhausted", func(ctx context.Context) (err error) {
 			_ = grow(ctx, 400, 5*time.Second) // it fails once the heap is full
@@ -41,5 +43,5 @@ var _ = Describe("Servers that only collect garbage", Ordered, Label("failures",
 		Await(ctx, 3*time.Minute, "every Pod has more memory", zk.upToDate)
 		zk.AwaitHealthy(ctx, time.Minute)
 		over()
-	}, NodeTimeout(5*time.Minute))
+	}, NodeTimeout(10*time.Minute))
 })
