@@ -311,7 +311,11 @@ func (e *heavyReads) longListing() {
 		for n := range perWrite {
 			batch = append(batch, &zk.CreateRequest{Path: fmt.Sprintf("/leak/%0*d", name, children+n), Acl: anyone})
 		}
-		require.NoError(e.t, second(e.admin.Multi(batch...)))
+		_, err := e.admin.Multi(batch...)
+		if errors.Is(err, zk.ErrAPIError) && children > e.heap/6/name { // the earlier loads have left data too
+			break
+		}
+		require.NoError(e.t, err)
 	}
 	listing := exchange{kind: wireGetChildren, body: wirePath("/leak"), size: 4 + children*(4+name), prefix: slices.Concat(wireInt(children), wireInt(name))}
 	withStat := listing
