@@ -32,6 +32,7 @@ var _ = Describe("The example", Label("documents", "examples"), func() {
 	// These hold no ensemble. The specs labelled create, plugin, backup-schedule and znode apply them beside theirs.
 	companions := []string{"client.yaml", "viewer-role.yaml", "backup-cronjob.yaml", "znode.yaml"}
 	special := map[string]func(context.Context, *Ensemble, string){
+		"archive.yaml":          applyWithoutStore,
 		"encrypted.yaml":        applyWithIssuer,
 		"private-registry.yaml": applyWithRegistry,
 		"production.yaml":       applyWithoutClass,
@@ -74,6 +75,17 @@ func applyWithRegistry(ctx context.Context, zk *Ensemble, manifest string) {
 	zk.kubectl(ctx, "kubectl create secret docker-registry registry --docker-server=registry.example --docker-username=a --docker-password=b")
 	applyUntilReady(ctx, zk, strings.ReplaceAll(manifest, "registry.example/mirror/", "docker.io/library/"))
 	Expect(got(zk.Pod(ctx, 0)).Spec.ImagePullSecrets).To(ConsistOf(corev1.LocalObjectReference{Name: "registry"}))
+}
+
+// applyWithoutStore is for an example whose bucket is outside the test cluster. The archive specs use one inside it.
+func applyWithoutStore(ctx context.Context, zk *Ensemble, manifest string) {
+	zk.kubectlWith(ctx, "", manifest, "apply", "--warnings-as-errors", "-f", "-")
+	Await(ctx, beginTimeout, "the status names the missing Secret", func(ctx context.Context) error {
+		if err := zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonCheckingStore); err != nil {
+			return err
+		}
+		return zk.mentions(ctx, `secret "zk-s3" not found`)
+	})
 }
 
 // applyWithoutClass is for an example that asks for more than the test cluster has.
