@@ -17,7 +17,8 @@ spec:
     topologySpreadConstraints:
       - topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: DoNotSchedule
-        maxSkew: 2               # the most voters in one zone: 1 for three voters, 3 for seven; change it before you scale
+        maxSkew: 2               # the most voters in one zone: 1 for three voters, 3 for seven
+                                 # raise it before you scale up, lower it after you scale down: see docs/operations/scaling.md
         minDomains: 5            # the number of voters, which makes maxSkew a fixed limit
   update:
     settleSeconds: 30            # healthy time before the next member restarts
