@@ -6,6 +6,7 @@ metadata:
   name: zk
 spec:
   version: 3.9.7
+  profile: Solr                  # its jute.maxbuffer of 10 MiB also covers Kafka's 4 MiB
   tls:
     client: {mode: Optional}
 ---
