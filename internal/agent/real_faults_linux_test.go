@@ -60,12 +60,13 @@ type faultyEnsemble struct {
 	absent  map[*realPod]fault
 }
 
+// startFaultyEnsemble takes spec.shell as JVM flags, and flags as those of the agent.
 func startFaultyEnsemble(t *testing.T, spec realSpec, shape topology, seed uint64, flags ...string) *faultyEnsemble {
 	t.Helper()
 	spec.properties = "tickTime=500\nsyncLimit=4\ninitLimit=16\nmaxSessionTimeout=60000\nextendedTypesEnabled=true\n" +
 		"fastleader.maxNotificationInterval=400\nleader.maxTimeToWaitForEpoch=2000\n" + volumeSettings[shape.volume] + spec.properties
 	spec.observers = shape.observers
-	spec.shell = `export SERVER_JVMFLAGS="$(cat "${0%/*}/network")"`
+	spec.shell = `export SERVER_JVMFLAGS="$(cat "${0%/*}/network") ` + spec.shell + `"`
 	e := &faultyEnsemble{t: t, all: spec.configure(t, shape.voters+shape.observers), voters: shape.voters, absent: map[*realPod]fault{}}
 	for _, m := range e.all {
 		e.members = append(e.members, m.Member)

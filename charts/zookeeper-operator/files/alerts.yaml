@@ -315,12 +315,13 @@ groups:
       - alert: ZooKeeperUnrecoverableError
         # A follower also counts this error when it loses the leader during a request. Several members
         # then start an election, whereas a follower with its own error starts one alone. An error on
-        # the leader is indistinguishable from a restart. A server that cannot write its log exits, so the operator reports that.
+        # the leader, such as a zxid rollover, is indistinguishable from a restart. The only member of an ensemble is always its leader.
+        # A server that cannot write its log exits, so the operator reports that.
         expr: |
           increase(zookeeper_server_unrecoverable_errors_total[15m]) > 0
             unless on (namespace, ensemble) count by (namespace, ensemble) (
               max by (namespace, ensemble, pod) (increase(zookeeper_server_elections_total[15m])) > 0
-            ) > 1
+            ) >= clamp_max(count by (namespace, ensemble) (max by (namespace, ensemble, pod) (zookeeper_server_elections_total)), 2)
           or count by (namespace, ensemble, pod) (
             label_replace(time() - zookeeper_ensemble_member_last_failure_timestamp_seconds{reason="NotWritable"} < 900, "pod", "$1", "member", "(.*)")
               unless on (namespace, pod) zookeeper_member_state{state=~"leading|following|observing"} == 1
