@@ -77,6 +77,12 @@ func resourceOf(live *v1alpha1.ZooKeeperEnsemble) *history.Resource {
 	}
 	for _, c := range status.Conditions {
 		out.Conditions[c.Type], out.Reasons[c.Type] = string(c.Status), c.Reason
+		if c.Type == v1alpha1.ConditionSecure {
+			out.PolicyNotEnforced = strings.Contains(c.Message, "NetworkPolicy is not enforced")
+		}
+	}
+	if status.TLS.CertificateExpires != nil {
+		out.CertificateExpires = status.TLS.CertificateExpires.UTC()
 	}
 	for _, m := range status.Members {
 		out.Members[m.Pod] = string(m.Health)

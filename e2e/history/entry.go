@@ -128,6 +128,9 @@ type Resource struct {
 	Members            map[string]string `json:"members,omitempty"` // health by the name of the Pod
 	Activity           string            `json:"activity,omitempty"`
 	NoProgress         []string          `json:"noProgress,omitempty"` // the members with that reason
+	// The operator learns of these two up to minutes after the change that causes them.
+	PolicyNotEnforced  bool      `json:"policyNotEnforced,omitempty"`
+	CertificateExpires time.Time `json:"certificateExpires,omitzero"`
 }
 
 // PodAbsent is the phase of a Pod that does not exist.
