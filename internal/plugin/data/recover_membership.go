@@ -26,6 +26,8 @@ import (
 const (
 	readerContainer = "reader"
 	readerMount     = "/data"
+	// labelReader lets an admission policy select the Pod.
+	labelReader = "zkensemble.dev/volume-reader"
 	// readerUser is the default user of the members.
 	readerUser = 1000
 )
@@ -148,7 +150,10 @@ func (o recoverOptions) readerPod(c *kube.Cluster, claim string) *corev1.Pod {
 		security.RunAsUser, security.RunAsGroup = &user, &user
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "read-" + claim + "-", Labels: map[string]string{"sidecar.istio.io/inject": "false"}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, GenerateName: "read-" + claim + "-",
+			Labels: map[string]string{labelReader: "true", "sidecar.istio.io/inject": "false"},
+		},
 		Spec: corev1.PodSpec{
 			Containers: []corev1.Container{container}, SecurityContext: security,
 			Volumes: []corev1.Volume{{Name: workload.DataVolume, VolumeSource: corev1.VolumeSource{
