@@ -193,7 +193,7 @@ func (m *members) whyNotLoaded(since int64) string {
 	}
 	for i := range m.all {
 		if m.isBehind(&m.all[i], since) {
-			return fmt.Sprintf("The member %s has not loaded the Secret %s yet, which can take the kubelet 90 seconds", m.all[i].name, m.secret.name)
+			return fmt.Sprintf("The member %s has not loaded the Secret %s yet. That takes seconds, or up to 90 seconds if the operator may not patch Pods", m.all[i].name, m.secret.name)
 		}
 	}
 	if since <= m.secret.stored.sources.Confirmed {

@@ -19,7 +19,7 @@ const (
 
 // Reasons has an entry for every planner reason, so that each has a requeue delay and a status message.
 var Reasons = map[plan.Reason]reasonInfo{
-	plan.Paused: {Requeue: state.RequeueSteadyState, Message: fixedMessage("Paused by spec.mode: the operator only updates this status. Set spec.mode to Run to resume")},
+	plan.Paused: {Requeue: state.RequeueSteadyState, Message: fixedMessage("Paused by spec.mode: the operator only updates this status and the generated logins. Set spec.mode to Run to resume")},
 	plan.NameConflict: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return errors.Join(snap.NameConflict, snap.PVCConflict).Error()
 	}},
