@@ -43,7 +43,7 @@ func testSection(zk *Ensemble, heading string, spec func(SpecContext, *pageRunne
 }
 
 var _ = Describe("The disaster recovery page", Label("documents", "disaster"), func() {
-	It("has no untested command", Label("disaster-page"), func() {
+	It("has no untested command", Label("disaster-page", "gate"), func() {
 		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(testedSections))))
 	})
 
@@ -73,6 +73,8 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			zk.kubectl(ctx, "kubectl wait --for=jsonpath={.status.phase}=Released pv/"+damaged)
 			zk.kubectl(ctx, "kubectl patch pv "+damaged+` -p {"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
 		})
+
+		testSection(zk, "Protections of retained PVCs", func(ctx SpecContext, r *pageRunner) { r.runRemaining(ctx) })
 
 		testSection(zk, "The ensemble was deleted", func(ctx SpecContext, r *pageRunner) {
 			zk.writeManifest(r.folder)
