@@ -101,7 +101,8 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			kept := got(zk.CreateZnode(ctx, 0, "/kept", "on the last disk")) // and so is each write that is acknowledged from now on
 			must(zk.Signal(ctx, 1, "STOP"))
 			first, second := got(zk.Pod(ctx, 1)), got(zk.Pod(ctx, 2))
-			must(errors.Join(zk.LoseVolumes(ctx, 1, DataVolume), zk.LoseVolumes(ctx, 2, DataVolume)))
+			r.runCommand(ctx, "delete pvc")
+			r.runCommand(ctx, "delete pod")
 			zk.AwaitNewPod(ctx, first, 2*time.Minute)
 			zk.AwaitNewPod(ctx, second, 2*time.Minute)
 			offered := zk.awaitMajorityLost(ctx, "empty")
@@ -112,6 +113,7 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			r.runCommand(ctx, "kubectl cp")
 			r.runCommand(ctx, "kubectl zk recover", "recover zk", "recover zk --yes", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
 			zk.awaitNewDataGeneration(ctx, 0)
+			r.runCommand(ctx, "kubectl wait")
 			over()
 			got(zk.CreateZnode(ctx, 0, "/later", "than the copy of the folder"))
 

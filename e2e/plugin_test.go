@@ -74,7 +74,7 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 		})
 		output := zk.plugin(ctx, folder, "", "status", zk.Name)
 		Expect(output).To(ContainSubstring("As specified: 5 of 5 voters serve, 3 needed"))
-		Expect(output).To(And(MatchRegexp(`(?m)^Backups +not configured`), MatchRegexp(`(?m)^Quorum TLS +Disabled$`), MatchRegexp(`(?m)^Network policy +Enabled`)))
+		Expect(output).To(And(MatchRegexp(`(?m)^Backups +not configured`), MatchRegexp(`(?m)^Quorum TLS +Required$`), MatchRegexp(`(?m)^Network policy +Enabled`)))
 		for _, ordinal := range zk.Ordinals() {
 			pod := got(zk.Pod(ctx, ordinal))
 			line := slices.IndexFunc(strings.Split(output, "\n"), func(line string) bool {
