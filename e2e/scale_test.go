@@ -71,7 +71,8 @@ var _ = Describe("The size of a bootstrapping ensemble", Ordered, func() {
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, func() {
+// Seven servers and those of another spec would saturate two cores.
+var _ = Describe("Sizes up to seven", Ordered, Serial, ContinueOnFailure, func() {
 	zk := Running("sizes", Replicas(5)).Knowing(7, 0)
 
 	It("can be changed during a rolling update", Label("scale", "rollout"), func(ctx SpecContext) {
