@@ -248,8 +248,6 @@ tests:
         values: _x113 1 2x8
       - series: zookeeper_server_unrecoverable_errors_total{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.2:7000"}
         values: _x113 0 1x8
-      - series: zookeeper_server_elections_total{namespace="a", ensemble="zk", pod="zk-1"}
-        values: 1x130
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2h
@@ -263,15 +261,27 @@ tests:
         values: 0x110 1x10
       - series: zookeeper_server_elections_total{namespace="a", ensemble="rollover", pod="rollover-0"}
         values: 1x110 2x10
+      - series: zookeeper_ensemble_replicas{namespace="a", ensemble="rollover", role="voter"}
+        values: 1x120
       - series: zookeeper_server_unrecoverable_errors_total{namespace="a", ensemble="stuck", pod="stuck-0"}
         values: 0x110 1x10
       - series: zookeeper_server_elections_total{namespace="a", ensemble="stuck", pod="stuck-0"}
         values: 1x120
+      - series: zookeeper_ensemble_replicas{namespace="a", ensemble="stuck", role="voter"}
+        values: 1x120
+      # The other two members are not scraped.
+      - series: zookeeper_server_unrecoverable_errors_total{namespace="a", ensemble="three", pod="three-0"}
+        values: 0x110 1x10
+      - series: zookeeper_server_elections_total{namespace="a", ensemble="three", pod="three-0"}
+        values: 1x110 2x10
+      - series: zookeeper_ensemble_replicas{namespace="a", ensemble="three", role="voter"}
+        values: 3x120
     promql_expr_test:
       - expr: count by (ensemble) (ALERTS{alertname="ZooKeeperUnrecoverableError", alertstate="firing"})
         eval_time: 2h
         exp_samples:
           - {labels: '{ensemble="stuck"}', value: 1}
+          - {labels: '{ensemble="three"}', value: 1}
 
   - name: a volume keeps its history when the member gets a new address
     interval: 1m

@@ -321,7 +321,11 @@ groups:
           increase(zookeeper_server_unrecoverable_errors_total[15m]) > 0
             unless on (namespace, ensemble) count by (namespace, ensemble) (
               max by (namespace, ensemble, pod) (increase(zookeeper_server_elections_total[15m])) > 0
-            ) >= clamp_max(count by (namespace, ensemble) (max by (namespace, ensemble, pod) (zookeeper_server_elections_total)), 2)
+            ) > 1
+            unless on (namespace, ensemble) (
+              increase(zookeeper_server_elections_total[15m]) > 0
+                and on (namespace, ensemble) sum by (namespace, ensemble) (max by (namespace, ensemble, role) (zookeeper_ensemble_replicas)) == 1
+            )
           or count by (namespace, ensemble, pod) (
             label_replace(time() - zookeeper_ensemble_member_last_failure_timestamp_seconds{reason="NotWritable"} < 900, "pod", "$1", "member", "(.*)")
               unless on (namespace, pod) zookeeper_member_state{state=~"leading|following|observing"} == 1
