@@ -60,13 +60,12 @@ type faultyEnsemble struct {
 	absent  map[*realPod]fault
 }
 
-// startFaultyEnsemble takes spec.shell as JVM flags, and flags as those of the agent.
 func startFaultyEnsemble(t *testing.T, spec realSpec, shape topology, seed uint64, flags ...string) *faultyEnsemble {
 	t.Helper()
 	spec.properties = "tickTime=500\nsyncLimit=4\ninitLimit=16\nmaxSessionTimeout=60000\nextendedTypesEnabled=true\n" +
 		"fastleader.maxNotificationInterval=400\nleader.maxTimeToWaitForEpoch=2000\n" + volumeSettings[shape.volume] + spec.properties
 	spec.observers = shape.observers
-	spec.shell = `export SERVER_JVMFLAGS="$(cat "${0%/*}/network") ` + spec.shell + `"`
+	spec.shell = `export SERVER_JVMFLAGS="$(cat "${0%/*}/network")"`
 	e := &faultyEnsemble{t: t, all: spec.configure(t, shape.voters+shape.observers), voters: shape.voters, absent: map[*realPod]fault{}}
 	for _, m := range e.all {
 		e.members = append(e.members, m.Member)
@@ -95,6 +94,11 @@ func (e *faultyEnsemble) finish() {
 			e.t.Errorf("zk-%d took a change by its own server or agent for damage", m.ordinal)
 		}
 	}
+	e.stop()
+}
+
+// stop is finish without its check.
+func (e *faultyEnsemble) stop() {
 	saveFailure(e.t, e.all)
 	signalAll(syscall.SIGKILL, e.all...)
 }

@@ -24,7 +24,7 @@ const leakPath = "/app/leak"
 func startWithHeaps(t *testing.T, spec realSpec, heaps ...int) []*realPod {
 	t.Helper()
 	spec.properties += "tickTime=2000\nsyncLimit=5\nmaxSessionTimeout=90000\nsnapCount=20000\nDigestAuthenticationProvider.superDigest=" + agentapi.SuperuserDigest(password) + "\n"
-	spec.shell = `cd "${0%/*}"; export SERVER_JVMFLAGS="-Xmx$(cat heap)m -XX:+ExitOnOutOfMemoryError -XX:-UseSerialGC -XX:+UseG1GC ` + spec.shell + `"`
+	spec.shell = `cd "${0%/*}"; export SERVER_JVMFLAGS="-Xmx$(cat heap)m -XX:+ExitOnOutOfMemoryError -XX:-UseSerialGC -XX:+UseG1GC"`
 	all := spec.configure(t, len(heaps))
 	for i, m := range all {
 		m.write("heap", fmt.Sprint(heaps[i]), 0o600)
@@ -341,7 +341,7 @@ func TestRealGrowthOfAnyShapeEndsBeforeTheHeap(t *testing.T) {
 		"ephemerals": {heap: 128, batch: 500, flags: zk.FlagEphemeral, atLeast: 100_000},
 	} {
 		t.Run(name, func(t *testing.T) {
-			spec := realSpec{release: zkserver.Newest, properties: "jute.maxbuffer.extrasize=16777216\n", shell: c.jvm}
+			spec := realSpec{release: zkserver.Newest, properties: "jute.maxbuffer.extrasize=16777216\n", jvmFlags: c.jvm}
 			all := startWithHeaps(t, spec, slices.Repeat([]int{c.heap}, 1+c.followers)...)
 			m, data := all[0], make([]byte, c.bytes)
 			client := zkserver.Connect(t, m.Addr, zk.WithMaxConnBufferSize(c.bytes+1<<20))

@@ -50,7 +50,7 @@ func TestRealReadsFitTheHeapWhenResponsesGrow(t *testing.T) {
 		t.Helper()
 		// This release has no limits of its own. The reads behind a batch of commits run in parallel.
 		spec := realSpec{release: zkserver.Releases[0], properties: "commitProcessor.maxCommitBatchSize=100\n"}
-		spec.shell = fmt.Sprint("-XX:ParallelGCThreads=2 -XX:ActiveProcessorCount=", workers)
+		spec.jvmFlags = fmt.Sprint("-XX:ParallelGCThreads=2 -XX:ActiveProcessorCount=", workers)
 		all := startWithHeaps(t, spec, 128, 128, 128)
 		return all, inMode(all, "leader")
 	}

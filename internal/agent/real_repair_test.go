@@ -107,6 +107,7 @@ type realSpec struct {
 	release     string
 	properties  string
 	shell       string // runs before the start script
+	jvmFlags    string // are added to the flags that shell exports
 	unprotected bool
 	observers   int // how many of the last members do not vote
 }
@@ -127,7 +128,7 @@ func (s realSpec) configure(tb testing.TB, count int) (all []*realPod) {
 		m.client, m.Dir = m.Addr, m.root
 		m.write("superuser/digest", agentapi.SuperuserDigest(password), 0o600)
 		m.write("config/zoo.cfg", "dataDir="+m.path("data")+"\n"+m.Config, 0o644)
-		m.write("server", fmt.Sprintf("#!/bin/sh\necho $$ >>%s\n%s\nexec %s \"$@\"\n", m.path("pids"), s.shell, script), 0o755)
+		m.write("server", fmt.Sprintf("#!/bin/sh\necho $$ >>%s\n%s\nexport SERVER_JVMFLAGS=\"$SERVER_JVMFLAGS %s\"\nexec %s \"$@\"\n", m.path("pids"), s.shell, s.jvmFlags, script), 0o755)
 		m.write("formation/servers", m.ServerList, 0o644)
 		m.write("formation/state", "open", 0o644)
 		all = append(all, m)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
@@ -18,11 +17,10 @@ func TestRealZxidRolloverLosesNoWrite(t *testing.T) {
 	for _, release := range zkserver.Sample(zkserver.Releases) {
 		for _, voters := range []int{1, 3} {
 			t.Run(fmt.Sprintf("%s/voters=%d", release, voters), func(t *testing.T) {
-				spec := realSpec{release: release, properties: "snapCount=100\n", shell: fmt.Sprint("-Dzookeeper.testingonly.initialZxid=", first)}
+				spec := realSpec{release: release, properties: "snapCount=100\n", jvmFlags: fmt.Sprint("-Dzookeeper.testingonly.initialZxid=", first)}
 				e := startFaultyEnsemble(t, spec, topology{voters, 0, "10Gi"}, 1)
 				// The option leaves a gap in the logs. The launcher rightly reports that as damage, which finish forbids.
-				defer signalAll(syscall.SIGKILL, e.all...)
-				defer saveFailure(t, e.all)
+				defer e.stop()
 				e.await("the counter runs out twice", func() bool {
 					rollovers := 0
 					for _, m := range e.all {
