@@ -263,6 +263,8 @@ tests:
         values: 1x110 2x10
       - series: zookeeper_ensemble_replicas{namespace="a", ensemble="rollover", role="voter"}
         values: 1x120
+      - series: zookeeper_ensemble_replicas{namespace="a", ensemble="rollover", role="observer"}
+        values: 0x120
       - series: zookeeper_server_unrecoverable_errors_total{namespace="a", ensemble="stuck", pod="stuck-0"}
         values: 0x110 1x10
       - series: zookeeper_server_elections_total{namespace="a", ensemble="stuck", pod="stuck-0"}
@@ -275,7 +277,9 @@ tests:
       - series: zookeeper_server_elections_total{namespace="a", ensemble="three", pod="three-0"}
         values: 1x110 2x10
       - series: zookeeper_ensemble_replicas{namespace="a", ensemble="three", role="voter"}
-        values: 3x120
+        values: 1x120
+      - series: zookeeper_ensemble_replicas{namespace="a", ensemble="three", role="observer"}
+        values: 2x120
     promql_expr_test:
       - expr: count by (ensemble) (ALERTS{alertname="ZooKeeperUnrecoverableError", alertstate="firing"})
         eval_time: 2h

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/fourletter"
 )
 
 // Every leader starts near the end of its transaction counter, which therefore runs out repeatedly under load.
@@ -33,6 +34,12 @@ func TestRealZxidRolloverLosesNoWrite(t *testing.T) {
 					counter := e.leader().Status().Zxid & math.MaxUint32
 					return first+400 < counter && counter < first+800
 				})
+				// The alert ZooKeeperUnrecoverableError ignores an error that starts an election.
+				const elections = "zk_looking_count"
+				measured, err := fourletter.Measure(t.Context(), e.leader().client, map[string]bool{elections: true})
+				if err != nil || measured[elections] < 3 {
+					t.Errorf("got %v elections and the error %v, want one at the start and one for each rollover", measured[elections], err)
+				}
 				for _, m := range e.all {
 					e.remove(m, faultKill)
 				}
