@@ -29,17 +29,17 @@ func TestRealZxidRolloverLosesNoWrite(t *testing.T) {
 					}
 					return rollovers >= 2
 				})
+				// The alert ZooKeeperUnrecoverableError ignores an error that starts an election.
+				const elections = "zk_looking_count"
+				e.await("the leader counts an election for its start and for two rollovers", func() bool {
+					measured, err := fourletter.Measure(t.Context(), e.leader().client, map[string]bool{elections: true})
+					return err == nil && measured[elections] >= 3
+				})
 				// No member starts with that gap until it has a later snapshot.
 				e.await("the servers have written snapshots in this epoch", func() bool {
 					counter := e.leader().Status().Zxid & math.MaxUint32
 					return first+400 < counter && counter < first+800
 				})
-				// The alert ZooKeeperUnrecoverableError ignores an error that starts an election.
-				const elections = "zk_looking_count"
-				measured, err := fourletter.Measure(t.Context(), e.leader().client, map[string]bool{elections: true})
-				if err != nil || measured[elections] < 3 {
-					t.Errorf("got %v elections and the error %v, want one at the start and one for each rollover", measured[elections], err)
-				}
 				for _, m := range e.all {
 					e.remove(m, faultKill)
 				}
