@@ -65,7 +65,7 @@ func TestRealBusyWatchersHideNoStuckServer(t *testing.T) {
 func startWatched(t *testing.T, release string) []*realPod {
 	t.Helper()
 	ports.NeedLoopbackRange(t)
-	spec := realSpec{release: release, properties: "syncLimit=5\nmaxClientCnxns=0\nmaxSessionTimeout=600000\n", shell: "export SERVER_JVMFLAGS=-Xint"}
+	spec := realSpec{release: release, properties: "syncLimit=5\nmaxClientCnxns=0\nmaxSessionTimeout=600000\n", jvmFlags: "-Xint"}
 	all, port := spec.configure(t, 3), strconv.Itoa(ports.Reserve(t))
 	host := func(m *realPod) string { return fmt.Sprint("127.0.0.", 1+m.ID) }
 	for _, m := range all {

@@ -19,7 +19,7 @@ import (
 func BenchmarkGuards(b *testing.B) {
 	zkserver.SkipUnlessEnabled(b)
 	const chroots, clients = 100, 4
-	m := realSpec{release: zkserver.Newest, properties: guardProperties, shell: "export SERVER_JVMFLAGS=-XX:TieredStopAtLevel=4"}.start(b, 1)[0]
+	m := realSpec{release: zkserver.Newest, properties: guardProperties, jvmFlags: "-XX:TieredStopAtLevel=4"}.start(b, 1)[0]
 	super := m.guardAsSuperuser(b)
 	var add, remove []wireRequest
 	readers := map[*caller]string{}

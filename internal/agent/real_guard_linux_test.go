@@ -31,7 +31,7 @@ func TestRealGuardsCoverEveryRequest(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	for _, release := range append(slices.Clone(zkserver.Releases), "3.9.5") { // see expectNoDeleteContainer
 		t.Run(release, func(t *testing.T) {
-			spec := realSpec{release: release, observers: 1, properties: guardProperties, shell: `export SERVER_JVMFLAGS=-Dznode.container.checkIntervalMs=100`}
+			spec := realSpec{release: release, observers: 1, properties: guardProperties, jvmFlags: "-Dznode.container.checkIntervalMs=100"}
 			all := spec.configure(t, 3)
 			// One member has the connections of client TLS, one checks ACLs before it forwards a write, and the observer has an audit log.
 			for i, property := range []string{"serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n", "enableEagerACLCheck=true\n", "audit.enable=true\n"} {
