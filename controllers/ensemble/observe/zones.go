@@ -23,9 +23,8 @@ func (ob *Observer) ObserveZones(ctx context.Context, snap *state.Snapshot) erro
 	if zones := snap.VoterZones(); len(zones) >= 3 { // fewer voters cannot survive any loss
 		c := state.FaultToleranceOf("zone", zones)
 		if singleZoneRisk = c.Status == metav1.ConditionFalse; singleZoneRisk {
-			snap.SuggestReplacement(c.Message, "Provide nodes in three zones and enforce the spread, for three voters with spec.placement.zoneSpread: Required. "+
-				"A volume cannot leave its zone, so then move one member at a time with kubectl zk replace-member; see docs/operations/scheduling.md. "+
-				"If the spec has its own zone constraint, follow docs/operations/scaling.md instead.")
+			snap.SuggestReplacement(c.Message, "Provide nodes in three zones and enforce the spread, with a zone constraint or, for three voters, with spec.placement.zoneSpread: Required. "+
+				"A volume cannot leave its zone, so then move one member at a time with kubectl zk replace-member; see docs/operations/scheduling.md.")
 		}
 	}
 	var classes []string
