@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 func TestOfferedRecoveryMustMatchTheZxidOfTheDisk(t *testing.T) {
@@ -20,5 +21,14 @@ func TestOfferedRecoveryMustMatchTheZxidOfTheDisk(t *testing.T) {
 		if got := found.offeredRecovery(dataCopy{name: "zk-0", zxid: 2}); got != want {
 			t.Errorf("with the offer %q: got %q, want %q", offer, got, want)
 		}
+	}
+}
+
+// Users copy the label from docs/operations/pod-settings.md into their admission policies.
+func TestReaderPodHasTheDocumentedLabel(t *testing.T) {
+	t.Parallel()
+	pod := recoverOptions{user: readerUser}.readerPod(&kube.Cluster{Namespace: "data"}, "data-zk-0")
+	if _, ok := pod.Labels["zkensemble.dev/volume-reader"]; !ok {
+		t.Errorf("got only the labels %v", pod.Labels)
 	}
 }
