@@ -5,8 +5,9 @@ import (
 )
 
 // ZooKeeperEnsembleStatus is the most recently observed state of an ensemble. It is
-// updated only when something changes and lags the servers by at most 15 seconds, or by up
-// to a minute while the leader is not committing or another operator manages the ensemble.
+// updated only when something changes. It normally lags the servers by up to 15 seconds,
+// by up to 35 seconds for a stuck server, and by up to a minute
+// while the leader is not committing or another operator manages the ensemble.
 type ZooKeeperEnsembleStatus struct {
 	// conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled,
 	// FaultTolerant, Consistent, ResourcePressure and Secure. BackedUp is present if the spec has
