@@ -8,21 +8,24 @@ import org.apache.zookeeper.KeeperException.QuotaExceededException;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
+import org.apache.zookeeper.server.LauncherPendingChanges;
 import org.apache.zookeeper.server.PrepRequestProcessor;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestProcessor;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.LauncherLearners;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 
 /** A leader's server whose count of large requests is right, as {@link LargeRequests} needs, and which has a {@link GrowthLimit} and {@link Guards}. */
 class LeaderServer extends LeaderZooKeeperServer {
-    /** The private fields through which it inserts processors. */
+    /** The private fields through which it inserts processors and a table. */
     static final class Fields {
         private final Field preparer = Internals.field(LeaderZooKeeperServer.class, "prepRequestProcessor");
         private final Field next = Internals.field(PrepRequestProcessor.class, "nextProcessor");
+        private final Field changes = Internals.field(ZooKeeperServer.class, "outstandingChangesForPath");
 
         Fields() throws NoSuchFieldException {}
     }
@@ -34,6 +37,11 @@ class LeaderServer extends LeaderZooKeeperServer {
     LeaderServer(FileTxnSnapLog files, ProtectedPeer peer, ZKDatabase database) throws IOException {
         super(files, peer, database);
         limits = peer.limits();
+        try {
+            new Fields().changes.set(this, new LauncherPendingChanges(this));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Must be called before the server starts. */

@@ -1,0 +1,50 @@
+package agent
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+)
+
+func withReaders(acl []zk.ACL, count int) []zk.ACL {
+	acl = slices.Clone(acl)
+	for n := range count {
+		acl = append(acl, zk.ACL{Perms: zk.PermRead, Scheme: "digest", ID: fmt.Sprint(n, ":x")})
+	}
+	return acl
+}
+
+// For each pending change, ZooKeeper copies the ACL of the znode or its parent. The copies of each transaction here would exceed the heap.
+func TestRealGrowthOfPendingChangesIgnoresLongACLs(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	const changes, parent = 5000, "/long"
+	acl := withReaders(anyone, 5000)
+	var creations, writes []exchange
+	for n := range changes {
+		path := fmt.Sprint(parent, "/", n)
+		creations = append(creations, exchange{kind: wireCreate, body: wireCreation(path, zk.FlagEphemeral), size: 4 + len(path)})
+		writes = append(writes, writeOf(parent, 0))
+	}
+	for _, release := range zkserver.Sample(zkserver.Releases) {
+		t.Run(release, func(t *testing.T) {
+			all := startWithHeaps(t, realSpec{release: release}, 64, 64, 64)
+			leader := inMode(all, "leader")
+			admin, owner := leader.connect(), openPipeline(t, leader.Ports.Client, nil, shortSession)
+			require.NoError(t, second(admin.Create(parent, nil, 0, acl)))
+			err := errors.Join(owner.run(0, multiOf(creations...), multiOf(writes...)), owner.Close())
+			expectNoCrash(all)
+			require.NoError(t, err)
+			leader.eventually("the session expires", func() bool {
+				expectNoCrash(all)
+				_, stat, err := admin.Exists(parent)
+				return err == nil && stat.NumChildren == 0 && stat.Version == changes
+			})
+		})
+	}
+}
