@@ -53,8 +53,12 @@ func createWith(path, data string, entry zk.ACL) wireRequest {
 	return wireRequest{wireCreate, slices.Concat(wireText(path), wireText(data), wireACL(entry), wireInt(0))}
 }
 
-func wireACL(entry zk.ACL) []byte {
-	return slices.Concat(wireInt(1), wireInt(entry.Perms), wireText(entry.Scheme), wireText(entry.ID))
+func wireACL(entries ...zk.ACL) []byte {
+	body := wireInt(len(entries))
+	for _, entry := range entries {
+		body = append(body, slices.Concat(wireInt(entry.Perms), wireText(entry.Scheme), wireText(entry.ID))...)
+	}
+	return body
 }
 
 func wireList(paths ...string) []byte {

@@ -48,3 +48,27 @@ func TestRealGrowthOfPendingChangesIgnoresLongACLs(t *testing.T) {
 		})
 	}
 }
+
+// Older releases pass the former ACL from one pending change to the next, so it applies for as long as a client keeps writing.
+func TestRealWritesAreCheckedAgainstAPendingACL(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	for _, release := range zkserver.Sample(zkserver.Releases) {
+		t.Run(release, func(t *testing.T) {
+			all := realSpec{release: release}.start(t, 3)
+			leader := inMode(all, "leader")
+			var requests []exchange
+			for _, readers := range []int{0, 100} { // the leader shares a long ACL between changes
+				path := fmt.Sprint("/readers-", readers)
+				require.NoError(t, second(leader.connect().Create(path, nil, 0, withReaders(anyone, readers))))
+				readOnly := wireACL(withReaders(zk.WorldACL(zk.PermRead), readers)...)
+				requests = append(requests,
+					writeOf(path, 0),
+					exchange{kind: wireSetACL, body: slices.Concat(wireText(path), readOnly, wireInt(-1)), size: statBytes},
+					exchange{kind: wireSetData, body: writeOf(path, 0).body, code: codeNoAuth},
+					exchange{kind: wireCreate, body: wireCreation(path+"/child", 0), code: codeNoAuth})
+			}
+			client := leader.pipeline(t)
+			require.NoError(t, withoutFollowers(all, leader, func() error { return client.send(requests) }), client.receive(requests))
+		})
+	}
+}

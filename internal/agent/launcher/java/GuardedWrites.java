@@ -12,11 +12,12 @@ import org.apache.zookeeper.server.RequestProcessor;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.txn.DeleteTxn;
 import org.apache.zookeeper.txn.MultiTxn;
+import org.apache.zookeeper.txn.SetACLTxn;
 import org.apache.zookeeper.txn.Txn;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /**
- * Follows the records that the leader has yet to commit, and refuses the writes that its ACL check cannot judge.
+ * Follows the records and ACLs that the leader has yet to commit, and refuses the writes that its ACL check cannot judge.
  * It runs in the leader's one thread that prepares requests, before the proposal.
  */
 final class GuardedWrites implements RequestProcessor {
@@ -42,6 +43,9 @@ final class GuardedWrites implements RequestProcessor {
         List<String> records = new ArrayList<>(0);
         if (request.getHdr() != null) {
             discardIfFailed(request.getHdr());
+            if (request.getTxn() instanceof SetACLTxn) {
+                LauncherAccess.recordPreparedAcl(server, (SetACLTxn) request.getTxn());
+            }
             if (!new Caller(server, request).isSuperuser()) {
                 check(request, guards());
             } else {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.StatPersisted;
+import org.apache.zookeeper.txn.SetACLTxn;
 
 /** Uses package-private fields, so this class is in ZooKeeper's package. */
 public final class LauncherAccess {
@@ -59,6 +60,13 @@ public final class LauncherAccess {
 
     private static byte[] orEmpty(byte[] data) {
         return data == null ? new byte[0] : data;
+    }
+
+    /** Older releases leave the former ACL in the pending change of a setACL, from which each later change of the znode copies it. */
+    public static void recordPreparedAcl(ZooKeeperServer server, SetACLTxn txn) {
+        synchronized (server.outstandingChanges) {
+            server.outstandingChangesForPath.get(txn.getPath()).acl = txn.getAcl();
+        }
     }
 
     /** Makes a leader forget the changes of the last transaction that it has prepared, as it does for a failed multi. */
