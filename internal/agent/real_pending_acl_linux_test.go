@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
@@ -49,6 +50,31 @@ func TestRealGrowthOfPendingChangesIgnoresLongACLs(t *testing.T) {
 	}
 }
 
+// ZooKeeper replaces the scheme auth with the client's identities, so a small request can become a very large transaction.
+func TestRealGrowthOfACLsEndsBeforeTheRecordLimitAndTheHeap(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	for _, release := range zkserver.Sample(zkserver.Releases) {
+		t.Run(release, func(t *testing.T) {
+			all := startWithHeaps(t, realSpec{release: release, properties: "jute.maxbuffer.extrasize=1024\n"}, 96, 96, 96)
+			create := func(znodes int) error {
+				client := inMode(all, "follower").connect()
+				require.NoError(t, client.AddAuth("digest", []byte(strings.Repeat("u", 20_000)+":password")))
+				requests := make([]any, znodes) // the client library's type
+				for n := range requests {
+					requests[n] = &zk.CreateRequest{Path: leaked(n), Acl: zk.AuthACL(zk.PermAll)}
+				}
+				_, err := client.Multi(requests...)
+				expectNoCrash(all)
+				return err
+			}
+			expectRefused(t, "a multi above the record limit", create(53))
+			expectRefused(t, "a multi above the heap", create(10_000))
+			require.NoError(t, create(52))
+			expectSameData(all)
+		})
+	}
+}
+
 // Older releases pass the former ACL from one pending change to the next, so it applies for as long as a client keeps writing.
 func TestRealWritesAreCheckedAgainstAPendingACL(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
@@ -67,6 +93,10 @@ func TestRealWritesAreCheckedAgainstAPendingACL(t *testing.T) {
 					exchange{kind: wireSetData, body: writeOf(path, 0).body, code: codeNoAuth},
 					exchange{kind: wireCreate, body: wireCreation(path+"/child", 0), code: codeNoAuth})
 			}
+			requests = append(requests, // ZooKeeper keeps the root's pending changes under two names
+				exchange{kind: wireCreate, body: wireCreation("/before", 0), size: 4 + len("/before")},
+				exchange{kind: wireSetACL, body: slices.Concat(wireText("/"), wireACL(zk.WorldACL(zk.PermRead)...), wireInt(-1)), size: statBytes},
+				exchange{kind: wireCreate, body: wireCreation("/after", 0), code: codeNoAuth})
 			client := leader.pipeline(t)
 			require.NoError(t, withoutFollowers(all, leader, func() error { return client.send(requests) }), client.receive(requests))
 		})

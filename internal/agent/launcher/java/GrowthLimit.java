@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestProcessor;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -15,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a transaction into an error if a voter could not hold its data, or could not read the end of its session.
+ * Turns a transaction into an error if a voter could not hold its data, or could not read it or the end of its session.
  * It runs in the leader's one thread that prepares requests, before the proposal. See docs/design/full.md.
  */
 final class GrowthLimit implements RequestProcessor {
@@ -28,8 +31,18 @@ final class GrowthLimit implements RequestProcessor {
     private static final int LOCK_RESERVE = 64;
     private static final int SUPERUSER_RESERVE = 512;
     /** The header, the length of the list and the digest of the transaction that closes a session. */
-    private static final long CLOSE_OVERHEAD = 48;
+    private static final long CLOSE_OVERHEAD = TransactionSize.OVERHEAD + Integer.BYTES;
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The ACL check can throw no other type. */
+    private static final class AclsTooLarge extends NoAuthException {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Code code() {
+            return REFUSED;
+        }
+    }
 
     private final ZooKeeperServer server;
     private final VoterLimits limits;
@@ -45,6 +58,8 @@ final class GrowthLimit implements RequestProcessor {
 
     /** What the superuser has added since the data last had room. */
     private long superuserBytes;
+    /** The size of the ACLs of the request that is being prepared. */
+    private long aclBytes;
     private long nextLog = System.nanoTime();
 
     GrowthLimit(ZooKeeperServer server, VoterLimits limits, LocalBacklog backlog, RequestProcessor next) {
@@ -54,8 +69,19 @@ final class GrowthLimit implements RequestProcessor {
         this.next = next;
     }
 
+    /** Is called for each new ACL of a request, so that a multi fails before its whole transaction is in the heap. */
+    void addAcl(List<ACL> acl) throws NoAuthException {
+        aclBytes += TransactionSize.of(acl);
+        long limit = HeapBudget.requestAcls();
+        if (aclBytes > limit) {
+            warn("Refusing a request, because its ACLs need at least {} KiB, and the heap allows {} KiB. Split it, or raise the memory", aclBytes >> 10, limit >> 10);
+            throw new AclsTooLarge();
+        }
+    }
+
     @Override
     public void processRequest(Request request) throws RequestProcessorException {
+        aclBytes = 0;
         if (request.getHdr() != null && request.type != OpCode.reconfig) {
             try {
                 check(request, (MeasuredTree) server.getZKDatabase().getDataTree());
@@ -80,8 +106,15 @@ final class GrowthLimit implements RequestProcessor {
         while (!pending.isEmpty() && pending.element().zxid <= tree.lastProcessedZxid) {
             count(pending.remove(), -1);
         }
+        long recordLimit = limits.smallest().recordBytes;
+        if (request.type != OpCode.closeSession && TransactionSize.exceeds(request.getTxn(), recordLimit)) {
+            warn("Refusing a request of session 0x{}, because its transaction would exceed the record limit of {} bytes."
+                    + " Split it, or raise jute.maxbuffer.extrasize", Long.toHexString(request.sessionId), recordLimit);
+            Refusal.apply(server, request, 0, REFUSED);
+            return;
+        }
         Growth growth = new Growth(tree, lastWrites, request.getHdr(), request.getTxn());
-        if (sessionCanClose(growth, tree) && fits(growth, tree, request)) {
+        if (sessionCanClose(growth, tree, recordLimit) && fits(growth, tree, request)) {
             pending.add(growth);
             count(growth, 1);
         } else {
@@ -109,11 +142,10 @@ final class GrowthLimit implements RequestProcessor {
         }
     }
 
-    private boolean sessionCanClose(Growth growth, MeasuredTree tree) {
+    private boolean sessionCanClose(Growth growth, MeasuredTree tree, long limit) {
         if (growth.closeRecordBytes == 0) {
             return true;
         }
-        long limit = limits.smallest().recordBytes;
         long stored = tree.ephemerals().recordBytes(growth.session) + pendingCloseBytes.getOrDefault(growth.session, 0L);
         if (CLOSE_OVERHEAD + stored + growth.closeRecordBytes <= limit) {
             return true;

@@ -22,14 +22,16 @@ import org.apache.zookeeper.txn.TxnHeader;
  */
 final class GuardedWrites implements RequestProcessor {
     private final ZooKeeperServer server;
+    private final LocalBacklog backlog;
     private final RequestProcessor next;
     /** The guards after the last transaction that changed a record, and its zxid. */
     private Guards prepared;
     private long preparedAt = Long.MIN_VALUE;
     private long lastZxid = Long.MIN_VALUE;
 
-    GuardedWrites(ZooKeeperServer server, RequestProcessor next) {
+    GuardedWrites(ZooKeeperServer server, LocalBacklog backlog, RequestProcessor next) {
         this.server = server;
+        this.backlog = backlog;
         this.next = next;
     }
 
@@ -53,6 +55,10 @@ final class GuardedWrites implements RequestProcessor {
             }
         }
         next.processRequest(request); // which can still refuse it
+        if (request.getTxn() instanceof SetACLTxn && ((SetACLTxn) request.getTxn()).getPath().equals("/")) {
+            // A create or delete looks for the root's pending change under an empty path, so it would miss this one.
+            backlog.awaitWhileLeading(request.getHdr().getZxid());
+        }
         if (!records.isEmpty()) {
             prepared = guards().reload(records, path -> LauncherAccess.preparedDataOf(server, path));
             preparedAt = request.getHdr().getZxid();

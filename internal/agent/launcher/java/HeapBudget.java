@@ -56,6 +56,11 @@ final class HeapBudget {
         return spare() / 8;
     }
 
+    /** The ACLs of one request. Only those with the scheme auth can exceed the size of a request. */
+    static long requestAcls() {
+        return Math.max(spare() / 8, BinaryInputArchive.maxBuffer);
+    }
+
     static long history() {
         return spare() / 32;
     }

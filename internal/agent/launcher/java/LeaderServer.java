@@ -32,6 +32,7 @@ class LeaderServer extends LeaderZooKeeperServer {
 
     private final VoterLimits limits;
     private LocalBacklog backlog;
+    private volatile GrowthLimit growth;
     private volatile GuardedWrites writes;
 
     LeaderServer(FileTxnSnapLog files, ProtectedPeer peer, ZKDatabase database) throws IOException {
@@ -55,7 +56,8 @@ class LeaderServer extends LeaderZooKeeperServer {
         try {
             Fields fields = new Fields();
             Object preparer = fields.preparer.get(this);
-            writes = new GuardedWrites(this, new GrowthLimit(this, limits, backlog, (RequestProcessor) fields.next.get(preparer)));
+            growth = new GrowthLimit(this, limits, backlog, (RequestProcessor) fields.next.get(preparer));
+            writes = new GuardedWrites(this, backlog, growth);
             fields.next.set(preparer, writes);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
@@ -81,6 +83,9 @@ class LeaderServer extends LeaderZooKeeperServer {
     public void checkACL(ServerCnxn connection, List<ACL> acl, int permissions, List<Id> ids, String path, List<ACL> newAcl) throws NoAuthException {
         if (GuardedRequests.check(this, connection, acl, permissions, ids, path)) {
             super.checkACL(connection, acl, permissions, ids, path, newAcl);
+        }
+        if (newAcl != null && Thread.currentThread() instanceof PrepRequestProcessor) {
+            growth.addAcl(newAcl);
         }
     }
 
