@@ -54,24 +54,27 @@ func TestRealGrowthOfPendingChangesIgnoresLongACLs(t *testing.T) {
 func TestRealGrowthOfACLsEndsBeforeTheRecordLimitAndTheHeap(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Sample(zkserver.Releases) {
-		t.Run(release, func(t *testing.T) {
-			all := startWithHeaps(t, realSpec{release: release, properties: "jute.maxbuffer.extrasize=1024\n"}, 96, 96, 96)
-			create := func(znodes int) error {
+		// Each operation has 20 kB. The heap has room for more than the first record limit, and for less than the second.
+		for _, c := range []struct{ extraSize, fits, exceeds int }{{1024, 52, 53}, {16 << 20, 120, 10_000}} {
+			t.Run(fmt.Sprint(release, "/extrasize=", c.extraSize), func(t *testing.T) {
+				all := startWithHeaps(t, realSpec{release: release, properties: fmt.Sprintf("jute.maxbuffer.extrasize=%d\n", c.extraSize)}, 96, 96, 96)
 				client := inMode(all, "follower").connect()
 				require.NoError(t, client.AddAuth("digest", []byte(strings.Repeat("u", 20_000)+":password")))
-				requests := make([]any, znodes) // the client library's type
-				for n := range requests {
-					requests[n] = &zk.CreateRequest{Path: leaked(n), Acl: zk.AuthACL(zk.PermAll)}
+				create := func(znodes int) ([]zk.MultiResponse, error) {
+					requests := make([]any, znodes) // the client library's type
+					for n := range requests {
+						requests[n] = &zk.CreateRequest{Path: leaked(n), Acl: zk.AuthACL(zk.PermAll)}
+					}
+					defer expectNoCrash(all)
+					return client.Multi(requests...)
 				}
-				_, err := client.Multi(requests...)
-				expectNoCrash(all)
-				return err
-			}
-			expectRefused(t, "a multi above the record limit", create(53))
-			expectRefused(t, "a multi above the heap", create(10_000))
-			require.NoError(t, create(52))
-			expectSameData(all)
-		})
+				results, err := create(c.exceeds)
+				expectRefused(t, "the large multi", err)
+				expectRefused(t, "its first operation, so that none is logged", results[0].Error)
+				require.NoError(t, second(create(c.fits)))
+				expectSameData(all)
+			})
+		}
 	}
 }
 
@@ -96,7 +99,9 @@ func TestRealWritesAreCheckedAgainstAPendingACL(t *testing.T) {
 			requests = append(requests, // ZooKeeper keeps the root's pending changes under two names
 				exchange{kind: wireCreate, body: wireCreation("/before", 0), size: 4 + len("/before")},
 				exchange{kind: wireSetACL, body: slices.Concat(wireText("/"), wireACL(zk.WorldACL(zk.PermRead)...), wireInt(-1)), size: statBytes},
-				exchange{kind: wireCreate, body: wireCreation("/after", 0), code: codeNoAuth})
+				exchange{kind: wireCreate, body: wireCreation("/after", 0), code: codeNoAuth},
+				exchange{kind: wireDelete, body: append(wireText("/before"), wireInt(-1)...), code: codeNoAuth},
+				exchange{kind: wireCreate, body: wireCreation("/before/child", 0), size: 4 + len("/before/child")})
 			client := leader.pipeline(t)
 			require.NoError(t, withoutFollowers(all, leader, func() error { return client.send(requests) }), client.receive(requests))
 		})

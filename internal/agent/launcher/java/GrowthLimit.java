@@ -60,6 +60,7 @@ final class GrowthLimit implements RequestProcessor {
     private long superuserBytes;
     /** The size of the ACLs of the request that is being prepared. */
     private long aclBytes;
+    private boolean aclsRefused;
     private long nextLog = System.nanoTime();
 
     GrowthLimit(ZooKeeperServer server, VoterLimits limits, LocalBacklog backlog, RequestProcessor next) {
@@ -75,6 +76,7 @@ final class GrowthLimit implements RequestProcessor {
         long limit = HeapBudget.requestAcls();
         if (aclBytes > limit) {
             warn("Refusing a request, because its ACLs need at least {} KiB, and the heap allows {} KiB. Split it, or raise the memory", aclBytes >> 10, limit >> 10);
+            aclsRefused = true;
             throw new AclsTooLarge();
         }
     }
@@ -82,7 +84,10 @@ final class GrowthLimit implements RequestProcessor {
     @Override
     public void processRequest(Request request) throws RequestProcessorException {
         aclBytes = 0;
-        if (request.getHdr() != null && request.type != OpCode.reconfig) {
+        if (aclsRefused) {
+            aclsRefused = false;
+            Refusal.apply(server, request, 0, REFUSED); // ZooKeeper would propose a multi with the operations before the failed one
+        } else if (request.getHdr() != null && request.type != OpCode.reconfig) {
             try {
                 check(request, (MeasuredTree) server.getZKDatabase().getDataTree());
             } catch (IOException e) {

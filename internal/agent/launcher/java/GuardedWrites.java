@@ -6,6 +6,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.LauncherAccess;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestProcessor;
@@ -22,22 +23,28 @@ import org.apache.zookeeper.txn.TxnHeader;
  */
 final class GuardedWrites implements RequestProcessor {
     private final ZooKeeperServer server;
-    private final LocalBacklog backlog;
     private final RequestProcessor next;
     /** The guards after the last transaction that changed a record, and its zxid. */
     private Guards prepared;
     private long preparedAt = Long.MIN_VALUE;
     private long lastZxid = Long.MIN_VALUE;
+    /** Is null until this leader has accepted a setACL on the root. */
+    private List<ACL> rootAcl;
 
-    GuardedWrites(ZooKeeperServer server, LocalBacklog backlog, RequestProcessor next) {
+    GuardedWrites(ZooKeeperServer server, RequestProcessor next) {
         this.server = server;
-        this.backlog = backlog;
         this.next = next;
     }
 
     /** Returns the guards that the next transaction will find. */
     Guards guards() {
         return preparedAt > server.getZKDatabase().getDataTreeLastProcessedZxid() ? prepared : Guards.of(server);
+    }
+
+    /** Corrects the ACL that ZooKeeper has found. A create or delete looks for the root's pending change under an empty path, so it misses a setACL. */
+    List<ACL> latestAcl(List<ACL> found, int permissions, String path) {
+        boolean ofParent = permissions == Perms.CREATE || permissions == Perms.DELETE;
+        return rootAcl != null && ofParent && path != null && path.lastIndexOf('/') == 0 ? rootAcl : found;
     }
 
     @Override
@@ -56,8 +63,7 @@ final class GuardedWrites implements RequestProcessor {
         }
         next.processRequest(request); // which can still refuse it
         if (request.getTxn() instanceof SetACLTxn && ((SetACLTxn) request.getTxn()).getPath().equals("/")) {
-            // A create or delete looks for the root's pending change under an empty path, so it would miss this one.
-            backlog.awaitWhileLeading(request.getHdr().getZxid());
+            rootAcl = ((SetACLTxn) request.getTxn()).getAcl();
         }
         if (!records.isEmpty()) {
             prepared = guards().reload(records, path -> LauncherAccess.preparedDataOf(server, path));

@@ -58,7 +58,7 @@ final class HeapBudget {
 
     /** The ACLs of one request. Only those with the scheme auth can exceed the size of a request. */
     static long requestAcls() {
-        return Math.max(spare() / 8, BinaryInputArchive.maxBuffer);
+        return Math.max(spare() / 32, BinaryInputArchive.maxBuffer);
     }
 
     static long history() {

@@ -57,7 +57,7 @@ class LeaderServer extends LeaderZooKeeperServer {
             Fields fields = new Fields();
             Object preparer = fields.preparer.get(this);
             growth = new GrowthLimit(this, limits, backlog, (RequestProcessor) fields.next.get(preparer));
-            writes = new GuardedWrites(this, backlog, growth);
+            writes = new GuardedWrites(this, growth);
             fields.next.set(preparer, writes);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
@@ -80,11 +80,13 @@ class LeaderServer extends LeaderZooKeeperServer {
     }
 
     @Override
-    public void checkACL(ServerCnxn connection, List<ACL> acl, int permissions, List<Id> ids, String path, List<ACL> newAcl) throws NoAuthException {
+    public void checkACL(ServerCnxn connection, List<ACL> found, int permissions, List<Id> ids, String path, List<ACL> newAcl) throws NoAuthException {
+        boolean prepares = Thread.currentThread() instanceof PrepRequestProcessor;
+        List<ACL> acl = prepares ? writes.latestAcl(found, permissions, path) : found;
         if (GuardedRequests.check(this, connection, acl, permissions, ids, path)) {
             super.checkACL(connection, acl, permissions, ids, path, newAcl);
         }
-        if (newAcl != null && Thread.currentThread() instanceof PrepRequestProcessor) {
+        if (prepares && newAcl != null) {
             growth.addAcl(newAcl);
         }
     }

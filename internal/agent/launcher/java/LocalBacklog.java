@@ -86,7 +86,7 @@ final class LocalBacklog {
     }
 
     /** It has no deadline, because a busy leader must not resign. ZooKeeper ends a leadership whose quorum commits nothing. */
-    void awaitWhileLeading(long zxid) {
+    private void awaitWhileLeading(long zxid) {
         while (peer.leader != null && database.getDataTreeLastProcessedZxid() < zxid) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
