@@ -39,8 +39,10 @@ final class DamagedFiles {
     /**
      * A start opens the last log that begins before its snapshot ends, even if it needs none of its transactions. That can now be
      * an older log, or a copy such as log.1.gz. Copies are not the server's files, so they are not deleted.
+     * It returns the former names of the logs that it will delete.
      */
-    void renameInvalidLogs(File[] closed) throws IOException {
+    Set<File> renameInvalidLogs(File[] closed) throws IOException {
+        Set<File> invalid = new HashSet<>();
         long valid = -1;
         for (File log : Util.sortDataDir(closed, "log", false)) {
             long first = Util.getZxidFromName(log.getName(), "log");
@@ -51,10 +53,12 @@ final class DamagedFiles {
                 valid = first;
             } else if (log.getName().equals(Util.makeLogName(first))) {
                 renamed.add(rename(log));
+                invalid.add(log);
             } else {
                 rename(log);
             }
         }
+        return invalid;
     }
 
     private static File rename(File file) throws IOException {

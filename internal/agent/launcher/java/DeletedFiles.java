@@ -186,8 +186,7 @@ final class DeletedFiles implements Runnable {
                 closedLogs = files.logFolder().listFiles();
             }
         }
-        files.damaged().rename();
-        files.damaged().renameInvalidLogs(closedLogs);
+        files.renameDamagedLogs(closedLogs);
         mustRoll = false;
         // A full volume would make the server exit.
         if (!stopping && files.dataFolder().getUsableSpace() < tree.cachedApproximateDataSize() + ZNODE_BYTES * tree.getNodeCount()) {

@@ -62,6 +62,12 @@ final class NeededFiles {
         return damaged;
     }
 
+    /** Renames the damaged logs, and those of the closed ones that are invalid. The next check does not report them as deleted. */
+    void renameDamagedLogs(File[] closed) throws IOException {
+        damaged.rename();
+        knownLogs.keySet().removeAll(damaged.renameInvalidLogs(closed));
+    }
+
     void forgetLogs() {
         knownLogs.clear();
         knownGapUpTo = 0;
