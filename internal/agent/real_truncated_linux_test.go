@@ -84,10 +84,12 @@ func TestRealDeletedFilesIncludeDamagedFiles(t *testing.T) {
 			in := func(pattern string) func() string {
 				return func() string { return m.path("data/version-2/" + pattern) }
 			}
-			closedLog := func() string { // each start opens a new log, and a single voter needs no election snapshot
+			closedLog := func() string { // each start opens a new log
 				closed := m.newestLog()
 				m.killAndLaunch()
 				m.create("/after-" + filepath.Base(closed))
+				// Until the server has read it, a log without its last record looks like one after a crash.
+				pauseClient(2 * time.Second)
 				return closed
 			}
 			for i, c := range []struct {
