@@ -51,12 +51,13 @@ func TestExhaustion_NeedsAFullHeapAndRepeatedFullCollections(t *testing.T) {
 	}
 }
 
-// TestRealHeapExhaustion keeps a server under load with 85 % of its heap live, and then fills the rest slowly.
+// TestRealHeapExhaustion keeps a server under load with 85 % of its usable heap live, and then fills the rest slowly.
 func TestRealHeapExhaustion(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
-	for _, collector := range []string{"G1", "Serial"} {
+	const heapBytes = 96 << 20
+	// The survivor spaces of Serial take 1/15 of the heap.
+	for collector, usable := range map[string]int64{"G1": heapBytes, "Serial": heapBytes * 14 / 15} {
 		t.Run(collector, func(t *testing.T) {
-			const heapBytes = 96 << 20
 			server := zkserver.NewMember(t, zkserver.Newest, "forceSync=no\n").Start(fmt.Sprint("-Xmx", heapBytes), "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")
 			var heap Heap
 			go heap.Follow(t.Context(), server.Command.Process.Pid)
@@ -66,8 +67,8 @@ func TestRealHeapExhaustion(t *testing.T) {
 					require.NoError(t, require.Err(client.Create(fmt.Sprint("/", created), data, 0, zk.WorldACL(zk.PermAll))))
 				}
 			}
-			for live := int64(0); live < heapBytes*84/100; live = liveBytes(t, server.Command.Process.Pid) {
-				grow(int(heapBytes*85/100-live) / 2600)
+			for live := int64(0); live < usable*84/100; live = liveBytes(t, server.Command.Process.Pid) {
+				grow(int(usable*85/100-live) / 2600)
 			}
 			for range 4 {
 				go func() {
