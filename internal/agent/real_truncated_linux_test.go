@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -88,7 +89,7 @@ func TestRealDeletedFilesIncludeDamagedFiles(t *testing.T) {
 				closed := m.newestLog()
 				m.killAndLaunch()
 				m.create("/after-" + filepath.Base(closed))
-				// Until the server has read it, a log without its last record looks like one after a crash.
+				// The election snapshot covers this log, so the server reports the damage only if it has read the log before.
 				pauseClient(2 * time.Second)
 				return closed
 			}
@@ -128,6 +129,42 @@ func TestRealDeletedFilesIncludeDamagedFiles(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The log is so long that the server reaches its end only seconds after it has loaded it. No later zxid shows where it must end.
+func TestRealDeletedFilesIncludeALogThatWasCutAfterTheStart(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	for _, release := range zkserver.Sample(zkserver.Releases) {
+		for name, others := range map[string]int{"without a quorum": 0, "in a new epoch": 2} {
+			t.Run(release+"/"+name, func(t *testing.T) {
+				all := realSpec{release: release}.start(t, 3)
+				m := inMode(all, "follower")
+				client, data := m.connect(), make([]byte, znodeSize)
+				zkserver.Create(t, client, "/filler")
+				for range 200 {
+					require.NoError(t, second(client.Set("/filler", data, -1)))
+				}
+				m.create("/last")
+				signalAll(syscall.SIGKILL, all...)
+				for _, member := range all {
+					<-member.Done
+				}
+				running := slices.DeleteFunc(all, func(member *realPod) bool { return member == m })[:others]
+				for _, member := range running {
+					member.launch()
+				}
+				for _, member := range running {
+					member.create(fmt.Sprint("/after-", member.ordinal))
+				}
+
+				log := m.newestLog()
+				m.launch()
+				m.eventually("it has loaded the log", func() bool { return m.Logged("Snapshot loaded in") })
+				require.NoError(t, cutLastRecord(log))
+				m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return savedAgain(d) && d.File == log })
+			})
+		}
 	}
 }
 

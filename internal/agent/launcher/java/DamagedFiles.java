@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.zookeeper.server.persistence.Util;
 
 /** Removes truncated and overwritten files, once the data is saved. Until then, logs are renamed, because a start would fail on them. */
@@ -39,10 +40,9 @@ final class DamagedFiles {
     /**
      * A start opens the last log that begins before its snapshot ends, even if it needs none of its transactions. That can now be
      * an older log, or a copy such as log.1.gz. Copies are not the server's files, so they are not deleted.
-     * It returns the former names of the logs that it will delete.
+     * It passes the former name of each of the server's logs to forget.
      */
-    Set<File> renameInvalidLogs(File[] closed) throws IOException {
-        Set<File> invalid = new HashSet<>();
+    void renameInvalidLogs(File[] closed, Consumer<File> forget) throws IOException {
         long valid = -1;
         for (File log : Util.sortDataDir(closed, "log", false)) {
             long first = Util.getZxidFromName(log.getName(), "log");
@@ -53,12 +53,11 @@ final class DamagedFiles {
                 valid = first;
             } else if (log.getName().equals(Util.makeLogName(first))) {
                 renamed.add(rename(log));
-                invalid.add(log);
+                forget.accept(log);
             } else {
                 rename(log);
             }
         }
-        return invalid;
     }
 
     private static File rename(File file) throws IOException {

@@ -159,7 +159,8 @@ final class DeletedFiles implements Runnable {
             checkedTree = new WeakReference<>(tree);
             files.forgetLogs();
         }
-        File log = files.missingLog(((ProtectedDatabase) database).syncedZxid(), stopping);
+        LogEnds ends = ((ProtectedTree) tree).logEnds;
+        File log = files.missingLog(Math.max(((ProtectedDatabase) database).syncedZxid(), ends.loaded()), ends, stopping);
         File data = files.missingData();
         File missing = log != null ? log : data;
         if (missing == null || database.getDataTree() != tree) {

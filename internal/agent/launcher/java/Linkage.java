@@ -26,7 +26,7 @@ final class Linkage {
     /** Classes of ZooKeeper, each with the overridden methods that it must call. A new overload would bypass the launcher. */
     private static final String[][] CALLERS = {
         {"ContainerManager", "getContainers", "getTtls"},
-        {"DataTree", "createNode", "deleteNode", "setData", "setACL", "serializeNodes"},
+        {"DataTree", "createNode", "deleteNode", "setData", "setACL", "serializeNodes", "processTxn"},
         {"FinalRequestProcessor", "checkACL", "processTxn"},
         {"NIOServerCnxn", "sendResponse", "sendBuffer"},
         {"NettyServerCnxn", "sendBuffer", "close"},
@@ -36,7 +36,7 @@ final class Linkage {
         {"ZooKeeperServer", "processTxn", "addCommittedProposal", "fastForwardDataBase", "setupRequestProcessors"},
         {"ZooKeeperServer", "evaluateResponse", "isComplete", "getAuthorizationID", "createSessionTracker", "createSession"},
         {"persistence.FileSnap", "serializeZxidDigest", "deserializeZxidDigest"},
-        {"persistence.FileTxnSnapLog", "serialize"},
+        {"persistence.FileTxnSnapLog", "serialize", "processTxn"},
         {"quorum.Leader", "loadData", "setAcceptedEpoch", "setCurrentEpoch", "setZabState"},
         {"quorum.Learner", "readPacket", "deserializeSnapshot", "truncateLog", "setSyncMode", "setAcceptedEpoch", "setCurrentEpoch", "getLastLoggedZxid", "getTouchSnapshot"},
         {"quorum.LearnerHandler", "isTxnLogSyncEnabled", "waitForEpochAck", "processAck", "touch"},

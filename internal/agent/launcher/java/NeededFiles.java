@@ -65,7 +65,7 @@ final class NeededFiles {
     /** Renames the damaged logs, and those of the closed ones that are invalid. The next check does not report them as deleted. */
     void renameDamagedLogs(File[] closed) throws IOException {
         damaged.rename();
-        knownLogs.keySet().removeAll(damaged.renameInvalidLogs(closed));
+        damaged.renameInvalidLogs(closed, knownLogs::remove);
     }
 
     void forgetLogs() {
@@ -82,7 +82,7 @@ final class NeededFiles {
      * Returns a log that is damaged, the open log if it is missing, a needed log that has disappeared since the last call, or null.
      * The transactions up to synced were in the files before this call.
      */
-    File missingLog(long synced, boolean stopping) throws IllegalAccessException {
+    File missingLog(long synced, LogEnds ends, boolean stopping) throws IllegalAccessException {
         long snapshot = lastSnapshot();
         Set<File> all = new HashSet<>(knownLogs.keySet());
         all.addAll(Util.sortDataDir(logFolder().listFiles((folder, name) -> name.matches("log\\.[0-9a-f]+")), "log", true));
@@ -95,7 +95,7 @@ final class NeededFiles {
         for (int i = logs.length - 1; i >= 0; i--) {
             File log = logs[i];
             // Nothing is known about the end of a log whose successor is missing.
-            long written = missing != null ? -1 : lastWritten(log, i + 1 < logs.length ? logs[i + 1] : null, synced, snapshot);
+            long written = missing != null ? -1 : lastWritten(log, i + 1 < logs.length ? logs[i + 1] : null, synced, ends, snapshot);
             try {
                 BasicFileAttributes attributes = Files.readAttributes(log.toPath(), BasicFileAttributes.class);
                 LogContent content = knownLogs.getOrDefault(log, new LogContent(log, attributes.fileKey()));
@@ -116,7 +116,7 @@ final class NeededFiles {
             }
         }
         if (snapshot != lastSnapshot()) {
-            return missingLog(synced, stopping); // a purge may have followed the new snapshot
+            return missingLog(synced, ends, stopping); // a purge may have followed the new snapshot
         }
         knownLogs = present;
         if (missing != null) {
@@ -134,13 +134,13 @@ final class NeededFiles {
         return new LogContent.Budget(NEW_BYTES_PER_CHECK, peer.getZabState() == QuorumPeer.ZabState.BROADCAST ? OLD_BYTES_PER_CHECK : 0);
     }
 
-    /** Returns a zxid that a log must reach, or -1. The logs may have gaps before a snapshot, and zxids jump between epochs. */
-    private long lastWritten(File log, File next, long synced, long snapshot) {
+    /** Returns a zxid that a log must reach, or -1. The logs may have gaps before a snapshot. */
+    private long lastWritten(File log, File next, long synced, LogEnds ends, long snapshot) {
         long last = synced;
         if (next != null && ZxidUtils.getCounterFromZxid(firstZxid(next)) > 1) {
             last = firstZxid(next) - 1;
         } else if (next != null && synced >= firstZxid(next)) {
-            last = -1;
+            last = ends.before(firstZxid(next));
         }
         return last >= firstZxid(log) && last > Math.max(snapshot, knownGapUpTo) ? last : -1;
     }

@@ -89,6 +89,7 @@ class ProtectedDatabase extends HistoryDatabase {
             ServiceUtils.requestSystemExit(ExitCode.UNEXPECTED_ERROR.getValue());
         }
         long zxid = super.loadDataBase();
+        tree().logEnds.setLoaded(zxid);
         // A killed process can leave data that is only in the page cache.
         File snapshot = snapLog.findMostRecentSnapshot();
         baseSynced = snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0));

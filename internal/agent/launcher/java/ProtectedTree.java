@@ -11,12 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
+import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException.NodeExistsException;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.LauncherAccess;
+import org.apache.zookeeper.txn.TxnHeader;
 
 /** A tree that replays transactions correctly over a snapshot that already has some of their effects. */
 final class ProtectedTree extends GuardedTree {
@@ -24,6 +26,13 @@ final class ProtectedTree extends GuardedTree {
     private volatile Set<String> withoutAcl = Collections.emptySet();
     /** The last transaction whose effect the newest snapshot file can have. The file's name shows only where it began. */
     private volatile long savedUpTo;
+    final LogEnds logEnds = new LogEnds();
+
+    @Override
+    public ProcessTxnResult processTxn(TxnHeader header, Record txn) {
+        logEnds.applied(header.getZxid());
+        return super.processTxn(header, txn);
+    }
 
     @Override
     public void deserialize(InputArchive archive, String tag) throws IOException {
