@@ -7,7 +7,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -67,6 +69,13 @@ func (m *realPod) killAndLaunch() {
 	m.signalServer(syscall.SIGKILL)
 	m.awaitExit()
 	m.launch()
+}
+
+func killAll(all []*realPod) {
+	signalAll(syscall.SIGKILL, all...)
+	for _, m := range all {
+		<-m.Done
+	}
 }
 
 func (m *realPod) expectNoDeletedFiles() {
@@ -146,10 +155,7 @@ func TestRealDeletedFilesIncludeALogThatWasCutAfterTheStart(t *testing.T) {
 					require.NoError(t, second(client.Set("/filler", data, -1)))
 				}
 				m.create("/last")
-				signalAll(syscall.SIGKILL, all...)
-				for _, member := range all {
-					<-member.Done
-				}
+				killAll(all)
 				running := slices.DeleteFunc(all, func(member *realPod) bool { return member == m })[:others]
 				for _, member := range running {
 					member.launch()
@@ -165,6 +171,32 @@ func TestRealDeletedFilesIncludeALogThatWasCutAfterTheStart(t *testing.T) {
 				m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return savedAgain(d) && d.File == log })
 			})
 		}
+	}
+}
+
+// Once the damaged log is renamed, the one before it is the last, but it need not reach the loaded zxid.
+func TestRealDeletedFilesExcludeTheLogBeforeADamagedOne(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	all := realSpec{release: zkserver.Newest}.start(t, 3)
+	m := inMode(all, "follower")
+	m.create("/first")
+	intact := m.newestLog()
+	m.killAndLaunch()
+	m.create("/second")
+	m.create("/third")
+	killAll(all)
+
+	m.launch()
+	m.eventually("it has loaded the logs", func() bool { return m.Logged("Snapshot loaded in") })
+	loaded := regexp.MustCompile(`(?s).*highest zxid is 0x(\w+)`).FindStringSubmatch(m.allOutput())[1]
+	obstacle := m.path("data/version-2/snapshot." + loaded + ".tmp")
+	require.NoError(t, os.MkdirAll(obstacle+"/taken", 0o700))
+	require.NoError(t, cutLastRecord(m.newestLog()))
+	m.eventually("the snapshot has failed twice", func() bool { return strings.Count(m.allOutput(), "Snapshotting: 0x"+loaded+" ") >= 2 })
+	require.NoError(t, os.RemoveAll(obstacle))
+	m.awaitDeleted(savedAgain)
+	if _, err := os.Stat(intact); err != nil {
+		t.Errorf("the intact log: %v", err)
 	}
 }
 

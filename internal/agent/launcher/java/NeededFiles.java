@@ -121,7 +121,8 @@ final class NeededFiles {
         knownLogs = present;
         if (missing != null) {
             acceptGap();
-            all.forEach(log -> knownGapUpTo = Math.max(knownGapUpTo, firstZxid(log) - 1)); // the server may have logged nothing yet
+            knownGapUpTo = Math.max(knownGapUpTo, synced); // the server may have logged nothing yet
+            all.forEach(log -> knownGapUpTo = Math.max(knownGapUpTo, firstZxid(log) - 1));
         }
         return missing;
     }
