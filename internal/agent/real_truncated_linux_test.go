@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -76,6 +77,17 @@ func killAll(all []*realPod) {
 	for _, m := range all {
 		<-m.Done
 	}
+}
+
+// awaitLoaded returns the highest zxid that the running server has loaded from its own files.
+func (m *realPod) awaitLoaded() uint64 {
+	m.t.Helper()
+	var match []string
+	line := regexp.MustCompile(`highest zxid is 0x(\w+),`)
+	m.eventually("it has loaded its data", func() bool { match = line.FindStringSubmatch(m.OutputFrom(0)); return match != nil })
+	zxid, err := strconv.ParseUint(match[1], 16, 64)
+	require.NoError(m.t, err)
+	return zxid
 }
 
 func (m *realPod) expectNoDeletedFiles() {
@@ -156,7 +168,8 @@ func TestRealDeletedFilesIncludeALogThatWasCutAfterTheStart(t *testing.T) {
 				}
 				m.create("/last")
 				killAll(all)
-				running := slices.DeleteFunc(all, func(member *realPod) bool { return member == m })[:others]
+				peers := slices.DeleteFunc(all, func(member *realPod) bool { return member == m })
+				running := peers[:others]
 				for _, member := range running {
 					member.launch()
 				}
@@ -166,9 +179,17 @@ func TestRealDeletedFilesIncludeALogThatWasCutAfterTheStart(t *testing.T) {
 
 				log := m.newestLog()
 				m.launch()
-				m.eventually("it has loaded the log", func() bool { return m.Logged("Snapshot loaded in") })
+				loaded := m.awaitLoaded()
 				require.NoError(t, cutLastRecord(log))
 				m.awaitDeleted(func(d agentapi.DeletedFiles) bool { return savedAgain(d) && d.File == log })
+
+				killAll(running)
+				m.killAndLaunch()
+				if reloaded := m.awaitLoaded(); reloaded < loaded {
+					t.Fatalf("the member's files end at zxid %#x, but had %#x", reloaded, loaded)
+				}
+				peers[0].launch()
+				m.expectNode("/last")
 			})
 		}
 	}
@@ -187,8 +208,7 @@ func TestRealDeletedFilesExcludeTheLogBeforeADamagedOne(t *testing.T) {
 	killAll(all)
 
 	m.launch()
-	m.eventually("it has loaded the logs", func() bool { return m.Logged("Snapshot loaded in") })
-	loaded := regexp.MustCompile(`(?s).*highest zxid is 0x(\w+)`).FindStringSubmatch(m.allOutput())[1]
+	loaded := strconv.FormatUint(m.awaitLoaded(), 16)
 	obstacle := m.path("data/version-2/snapshot." + loaded + ".tmp")
 	require.NoError(t, os.MkdirAll(obstacle+"/taken", 0o700))
 	require.NoError(t, cutLastRecord(m.newestLog()))
