@@ -114,7 +114,7 @@ func (e *Ensemble) startCertManager(ctx context.Context) []byte {
 	must(json.Unmarshal(got(download.Output()), &module))
 	for _, resource := range []string{"certificates", "certificaterequests", "issuers"} {
 		e.kubectlWith(ctx, "", "", "apply", "--server-side", "-f", filepath.Join(module.Dir, "deploy/crds", "cert-manager.io_"+resource+".yaml"))
-		e.cluster.awaitCRD(ctx, resource+".cert-manager.io")
+		awaitCRD(ctx, resource+".cert-manager.io")
 	}
 
 	controllers := exec.CommandContext(ctx, tool(ctx, "cert-manager"), e.Namespace)

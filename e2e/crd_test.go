@@ -14,11 +14,11 @@ import (
 )
 
 // awaitCRD waits until a CRD is established. kubectl wait fails if it reads one that has no conditions yet.
-func (c *Cluster) awaitCRD(ctx context.Context, name string) {
+func awaitCRD(ctx context.Context, name string) {
 	GinkgoHelper()
 	Await(ctx, time.Minute, "the CRD "+name+" is established", func(ctx context.Context) error {
 		var crd apiextensionsv1.CustomResourceDefinition
-		err := c.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
+		err := cluster.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
 		if err == nil && !apihelpers.IsCRDConditionTrue(&crd, apiextensionsv1.Established) {
 			return errors.New("it is not established yet")
 		}

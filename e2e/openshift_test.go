@@ -87,7 +87,7 @@ var _ = Describe("A cluster that assigns user IDs as OpenShift does", Serial, La
 			cluster.AwaitOperator(ctx, old.Name)
 		}, NodeTimeout(5*time.Minute))
 		zk.kubectlWith(ctx, "", manifest, "apply", "-f", "-")
-		cluster.awaitCRD(ctx, "securitycontextconstraints.security.openshift.io")
+		awaitCRD(ctx, "securitycontextconstraints.security.openshift.io")
 
 		operator := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: zk.Namespace, Name: "operator"}, Spec: got(cluster.operatorDeployment(ctx)).Spec.Template.Spec}
 		operator.Spec.ServiceAccountName, operator.Spec.DeprecatedServiceAccount = "", ""

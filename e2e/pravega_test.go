@@ -105,7 +105,7 @@ func servePravega(ctx context.Context, namespaces ...string) {
 		upgradeOperator(ctx, `pravega={"namespaces":[],"installCRD":false}`)
 	})
 	upgradeOperator(ctx, fmt.Sprintf(`pravega={"namespaces":%s,"installCRD":true}`, got(json.Marshal(namespaces))))
-	in.cluster.awaitCRD(ctx, pravegaResource)
+	awaitCRD(ctx, pravegaResource)
 }
 
 // pravegaCluster returns the manifest that Solr's operator writes for small servers with reclaimPolicy: Delete.
