@@ -14,8 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
@@ -84,13 +86,17 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 		must(zk.cluster.Kube.CoreV1().Pods(zk.Namespace).Delete(ctx, "visitor", metav1.DeleteOptions{}))
 	}, NodeTimeout(threeRolls))
 
-	It("is reported in the Secure condition when it stops enforcing them", Label("network-policy"), func(ctx SpecContext) {
+	It("is reported in the Secure condition when it admits a port that the policy closes", Label("network-policy"), func(ctx SpecContext) {
 		reason := func(ctx context.Context) string {
 			return meta.FindStatusCondition(got(zk.Get(ctx)).Status.Conditions, v1alpha1.ConditionSecure).Reason
 		}
 		Expect(reason(ctx)).NotTo(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
-		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "on")) })
-		got(script(ctx, "lib/policies.sh", nil, "off"))
+		// A second policy opens the port, because kind's own network plugin cannot stop enforcing policies.
+		policies := zk.cluster.Kube.NetworkingV1().NetworkPolicies(zk.Namespace)
+		got(policies.Create(ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "open"}, Spec: networkingv1.NetworkPolicySpec{
+			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(agentapi.PolicyTestPort))}}}},
+		}}, metav1.CreateOptions{}))
+		DeferCleanup(func(ctx SpecContext) { must(policies.Delete(ctx, "open", metav1.DeleteOptions{})) })
 		Eventually(reason).WithContext(ctx).WithTimeout(3 * time.Minute).WithPolling(time.Second).Should(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
 	}, NodeTimeout(threeRolls))
 
