@@ -28,7 +28,7 @@ func criticalAlerts() (names []string) {
 }
 
 // Each fault has its own ensemble, so that the alerts' pending periods overlap. The specs are Serial because one stops the operator.
-var _ = Describe("A critical alert", Ordered, Serial, Label("critical-alerts"), func() {
+var _ = Describe("A critical alert", Ordered, Serial, Label("critical-alerts", "metrics"), func() {
 	It("fires in a real Prometheus for each kind of fault", func(ctx SpecContext) {
 		namespace, small := NewNamespace(ctx, "alerts"), Memory(96, "640Mi")
 		store := v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups", Endpoint: "https://missing." + namespace + ".svc", CredentialsSecret: "missing"}}
