@@ -57,7 +57,7 @@ var _ = Describe("Solr on the host names of a ZookeeperCluster", Serial, Label("
 		Eventually(ctx, askDriver[solrStatus]).WithArguments(solr, "zookeeper-status").WithTimeout(time.Minute).WithPolling(time.Second).
 			Should(HaveField("Errors", ConsistOf(ContainSubstring("is different from the dynamic ensemble config"))))
 		AddReportEntry("Solr's writes", fmt.Sprintf("%+v", solr.AwaitWrite(ctx)), ReportEntryVisibilityAlways)
-	}, NodeTimeout(15*time.Minute))
+	}, NodeTimeout(15*time.Minute+threeRolls))
 })
 
 // createSourceOwner creates the source's ZookeeperCluster, as Pravega's operator leaves it when it is stopped.

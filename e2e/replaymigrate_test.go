@@ -18,7 +18,7 @@ var _ = Describe("Clients that load a source ensemble", Serial, Label("replay", 
 		Expect(m.receivedSnapshot(ctx)).To(Equal(m.Ordinals()), "members that received a snapshot")
 		m.complete(ctx)
 		m.expectComparedInCluster(ctx)
-	}, NodeTimeout(20*time.Minute))
+	}, NodeTimeout(20*time.Minute+threeRolls))
 
 	It("lose nothing in a rollback", Label("loaded-rollback"), func(ctx SpecContext) {
 		workload := replayWorkload

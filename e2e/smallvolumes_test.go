@@ -25,7 +25,8 @@ const (
 // The spec is Serial because its writes use all processors.
 var _ = Describe("Volumes of 200 MiB", Ordered, Serial, Label("failures", "small-volumes"), func() {
 	// The pages of a tmpfs count toward the memory limit of the container that writes them.
-	zk := Watched("small", StorageClass(smallClass), Memory(256, "896Mi"))
+	// Flags restores the optimizing compiler, without which quorum TLS does not use the processor's AES instructions.
+	zk := Watched("small", StorageClass(smallClass), Memory(256, "896Mi"), Flags())
 
 	It("take 20 times their size in writes to one znode without an outage", func(ctx SpecContext) {
 		workers := got(cluster.Workers(ctx))

@@ -50,7 +50,7 @@ var _ = Describe("An operator upgrade from the last release", Ordered, Serial, L
 		from := time.Now()
 		cluster.InstallCommit(ctx, "")
 		for _, e := range []*Ensemble{observed, zk} {
-			Await(ctx, 8*time.Minute, e.Name+" has the new agent and quorum TLS", e.runsOtherAgentWithTLS(oldAgent))
+			Await(ctx, threeRolls, e.Name+" has the new agent and quorum TLS", e.runsOtherAgentWithTLS(oldAgent))
 		}
 		zk.AwaitHealthy(ctx, healTimeout)
 		zk.expectRolls(from, 3)
@@ -87,7 +87,7 @@ var _ = Describe("An operator upgrade from the last release", Ordered, Serial, L
 		}
 		checkSessions()
 		over()
-	}, NodeTimeout(25*time.Minute))
+	}, NodeTimeout(25*time.Minute+threeRolls))
 })
 
 // runsOtherAgentWithTLS returns a check that the ensemble is Ready with quorum TLS, and that no member has an agent image.
