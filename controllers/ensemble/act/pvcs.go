@@ -24,7 +24,11 @@ import (
 // reference with the retention policy, and sets the data generation, the protections and the operator's label.
 // The departed label is removed before the member can join, so a delayed deletion that was planned while the member was away
 // fails its resource version precondition.
+//
+// A rejected patch is repeated in every reconcile, and the status waits for it. After slow failures, the other
+// PVCs are therefore patched only if they would otherwise be deleted with the ensemble.
 func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
+	start, failsSlowly := snap.Clock.Now(), false
 	for _, c := range snap.PVCs {
 		if c.DeletionTimestamp != nil {
 			continue
@@ -38,8 +42,14 @@ func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, o
 		workload.SetDataGenerationOfPVC(&changed.ObjectMeta, snap.DataGeneration)
 		backupspec.RecordOnPVC(snap.Ensemble, &changed.ObjectMeta, snap.Network.StaysOpen)
 		state.RecordExpansionEnd(changed, snap.Clock.Now())
-		if differsInMetadata(c.PersistentVolumeClaim, changed) {
-			outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))
+		losesOwner := len(changed.OwnerReferences) < len(c.OwnerReferences)
+		if !differsInMetadata(c.PersistentVolumeClaim, changed) || (failsSlowly && !losesOwner) {
+			continue
+		}
+		err := ex.Change(ctx, c.PersistentVolumeClaim, changed)
+		outcome.RecordOptional(err)
+		if err != nil && !kube.IsReverted(err) && snap.Clock.Since(start) > OptionalRequestTimeout {
+			failsSlowly = true
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -76,6 +77,57 @@ func TestRejectedLabelDoesNotBlockPVCRetention(t *testing.T) {
 	})
 	if owners := h.PVCs()[0].OwnerReferences; len(owners) > 0 {
 		t.Errorf("the PVC would go with %v", owners)
+	}
+}
+
+// slowPVCPolicy takes ten seconds to reject each patch of the PVCs whose names have a prefix.
+type slowPVCPolicy struct {
+	client.Client
+
+	advance    func(time.Duration)
+	prefix     string
+	rejections int
+}
+
+func (p *slowPVCPolicy) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+	if _, isPVC := o.(*corev1.PersistentVolumeClaim); !isPVC || !strings.HasPrefix(o.GetName(), p.prefix) {
+		return p.Client.Patch(ctx, o, patch, options...)
+	}
+	p.rejections++
+	p.advance(10 * time.Second)
+	return simulator.ErrPolicy
+}
+
+// changeRetentionUnderSlowPolicy returns after the first reconcile that the policy delays.
+func (h *harness) changeRetentionUnderSlowPolicy(e *v1alpha1.ZooKeeperEnsemble, retention v1alpha1.Retention, prefix string) (rejections int) {
+	h.Invariants.ExpectsRejections = true
+	r := h.Operators[0].Reconciler
+	policy := &slowPVCPolicy{Client: r.Client.Client, advance: h.Advance, prefix: prefix}
+	r.Client.Client = policy
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = retention })
+	h.Eventually("a patch is rejected", func() bool { return policy.rejections > 0 })
+	return policy.rejections
+}
+
+func TestSlowPVCRejectionsDelayTheStatusByOneRequest(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	rejections := h.changeRetentionUnderSlowPolicy(e, v1alpha1.RetentionDelete, "data-")
+	if reason := h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse); rejections != 1 || reason != v1alpha1.ReasonWriteRefused {
+		t.Errorf("after %d rejections, Ready has the reason %q", rejections, reason)
+	}
+}
+
+func TestSlowPVCRejectionDoesNotBlockRetentionOfOthers(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
+	h.changeRetentionUnderSlowPolicy(e, v1alpha1.RetentionRetain, "data-zk-0")
+	for _, pvc := range h.PVCs() {
+		if owned := state.OwnsPVC(e, &pvc); owned != (pvc.Name == "data-zk-0") {
+			t.Errorf("%s has the owners %v", pvc.Name, pvc.OwnerReferences)
+		}
 	}
 }
 
