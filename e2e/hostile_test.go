@@ -77,7 +77,8 @@ var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure
 	}, NodeTimeout(6*time.Minute))
 })
 
-var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
+// The spec is Serial because its five ensembles use all processors.
+var _ = Describe("An ensemble among hostile neighbours", Ordered, Serial, func() {
 	zk := Running("honest")
 
 	It("is still reconciled while other ensembles send malformed responses", Label("hostile"), func(ctx SpecContext) {
