@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
@@ -94,7 +93,7 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 		// A second policy opens the port, because kind's own network plugin cannot stop enforcing policies.
 		policies := zk.cluster.Kube.NetworkingV1().NetworkPolicies(zk.Namespace)
 		got(policies.Create(ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "open"}, Spec: networkingv1.NetworkPolicySpec{
-			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(agentapi.PolicyTestPort))}}}},
+			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(8075))}}}},
 		}}, metav1.CreateOptions{}))
 		DeferCleanup(func(ctx SpecContext) { must(policies.Delete(ctx, "open", metav1.DeleteOptions{})) })
 		Eventually(reason).WithContext(ctx).WithTimeout(3 * time.Minute).WithPolling(time.Second).Should(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
