@@ -90,7 +90,8 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 			return meta.FindStatusCondition(got(zk.Get(ctx)).Status.Conditions, v1alpha1.ConditionSecure).Reason
 		}
 		Expect(reason(ctx)).NotTo(Equal(v1alpha1.ReasonNetworkPolicyNotEnforced))
-		// A second policy opens the port, because kind's own network plugin cannot stop enforcing policies.
+		// The operator tests enforcement by connecting to port 8075. A second policy opens that port, because
+		// kind's own network plugin cannot stop enforcing policies.
 		policies := zk.cluster.Kube.NetworkingV1().NetworkPolicies(zk.Namespace)
 		got(policies.Create(ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "open"}, Spec: networkingv1.NetworkPolicySpec{
 			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(8075))}}}},
