@@ -9,10 +9,12 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 func TestPromises(t *testing.T) {
 	RegisterFailHandler(Fail)
+	log.SetLogger(GinkgoLogr)
 	suite, reporter := GinkgoConfiguration()
 	suite.Timeout = max(suite.Timeout, time.Hour)
 	RunSpecs(t, "Promises", suite, reporter)
