@@ -57,6 +57,18 @@ func (w *statusWatch) stalled(name string) bool {
 	return w.faults.cover(name) && slices.Contains(w.status.NoProgress, name)
 }
 
+// majorityNeeds reports whether a disturbed member does not respond, and the voters that do are no majority.
+// If writes commit, such a member can be serving, but too slowly for the watcher.
+func (w *statusWatch) majorityNeeds(name, leader string) bool {
+	voters := 0
+	for _, m := range w.view {
+		if m.State == Leading || m.State == Following {
+			voters++
+		}
+	}
+	return w.faults.cover(name) && w.view[name].State == Silent && voters <= w.view[leader].QuorumSize/2
+}
+
 // wrong lists the statements of the status that the servers contradict.
 func (w *statusWatch) wrong(at time.Time) []string {
 	if w.status == nil || w.absent() || len(w.view) == 0 || w.faults.cover(Operator) {
@@ -87,7 +99,8 @@ func (w *statusWatch) wrong(at time.Time) []string {
 		if w.readyBeforePod(name) {
 			out = append(out, fmt.Sprintf("Ready is True, and the Pod %s is not Ready", name))
 		}
-		if (health == "Serving") != (state.Serves() && !w.stalled(name)) {
+		mayServe := serving && commits && w.majorityNeeds(name, leader)
+		if (health == "Serving") != (state.Serves() && !w.stalled(name)) && !mayServe {
 			out = append(out, fmt.Sprintf("the health of %s is %q, and it is %s", name, health, state))
 		}
 	}

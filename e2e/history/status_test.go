@@ -144,6 +144,18 @@ func TestOnlyADisturbedMemberMayReportNoProgress(t *testing.T) {
 	}
 }
 
+func TestSilentMemberServesOnlyIfCommitsNeedIt(t *testing.T) {
+	needed := viewOf(Silent, Gone, Leading)
+	needed["zk-2"] = Member{State: Leading, QuorumSize: 3, Synced: 1}
+	disturbed := func() *scenario {
+		return newScenario().add(Entry{Kind: Fault, Text: "fill the heap", Members: members})
+	}
+	unreadyOnly := func(r *Resource) { r.Conditions["Ready"] = "False" }
+	disturbed().calm(30, needed, unready("zk-1")).wants(t)
+	disturbed().dark(30, needed, unready("zk-1")).wants(t, "a true status")
+	disturbed().calm(30, viewOf(Silent, Following, Leading), unreadyOnly).wants(t, "a true status")
+}
+
 func TestWritesResumeAfterTheLastPause(t *testing.T) {
 	s := newScenario().ack().pass(30)
 	from := s.at
