@@ -237,7 +237,8 @@ func with(all map[string]string, name, value string) map[string]string {
 	return out
 }
 
-// upToDate returns nil if the operator has applied the current spec and every Pod has the newest revision.
+// upToDate returns nil if the operator has seen the current spec and every Pod has its StatefulSet's newest
+// revision. That is also true before an update starts, if a conflict delays the write of the StatefulSet.
 func (e *Ensemble) upToDate(ctx context.Context) error {
 	live, err := e.Get(ctx)
 	if err != nil {

@@ -40,7 +40,7 @@ var _ = Describe("Servers that only collect garbage", Ordered, Label("failures",
 		Expect(member.Message).To(ContainSubstring("spec.pod.resources"))
 
 		must(zk.Change(ctx, Memory(256, "600Mi")))
-		Await(ctx, 3*time.Minute, "every Pod has more memory", zk.upToDate)
+		Await(ctx, 3*time.Minute, "every Pod has more memory", zk.isReady)
 		zk.AwaitHealthy(ctx, time.Minute)
 		over()
 	}, NodeTimeout(12*time.Minute))
