@@ -57,16 +57,17 @@ func (w *statusWatch) stalled(name string) bool {
 	return w.faults.cover(name) && slices.Contains(w.status.NoProgress, name)
 }
 
-// majorityNeeds reports whether a disturbed member does not respond, and the voters that do are no majority.
+// majorityNeeds reports whether a disturbed voter does not respond, and the voters that do are no majority.
 // If writes commit, such a member can be serving, but too slowly for the watcher.
 func (w *statusWatch) majorityNeeds(name, leader string) bool {
-	voters := 0
-	for _, m := range w.view {
-		if m.State == Leading || m.State == Following {
-			voters++
+	responding := 0
+	for _, voter := range w.voters() {
+		if w.view[voter].State.Serves() {
+			responding++
 		}
 	}
-	return w.faults.cover(name) && w.view[name].State == Silent && voters <= w.view[leader].QuorumSize/2
+	return slices.Contains(w.voters(), name) && w.faults.cover(name) && w.view[name].State == Silent &&
+		responding <= w.view[leader].QuorumSize/2
 }
 
 // wrong lists the statements of the status that the servers contradict.

@@ -154,6 +154,7 @@ func TestSilentMemberServesOnlyIfCommitsNeedIt(t *testing.T) {
 	disturbed().calm(30, needed, unready("zk-1")).wants(t)
 	disturbed().dark(30, needed, unready("zk-1")).wants(t, "a true status")
 	disturbed().calm(30, viewOf(Silent, Following, Leading), unreadyOnly).wants(t, "a true status")
+	disturbed().commits(members[1:], "zk-0").calm(30, needed, unready("zk-1")).wants(t, "a true status")
 }
 
 func TestWritesResumeAfterTheLastPause(t *testing.T) {
