@@ -233,7 +233,6 @@ func (o Options) survey() (*agentapi.Disk, error) {
 // DiskFingerprint changes whenever the files that [Options.InspectDisk] reads do.
 func (o Options) DiskFingerprint() string {
 	var stamp strings.Builder
-	stamp.WriteString(ConfigVersion(o.DataDir))
 	for _, volume := range o.volumes() {
 		entries, _ := os.ReadDir(filepath.Join(volume, dataVersion)) // Survey reports the error
 		for _, entry := range entries {
@@ -244,6 +243,9 @@ func (o Options) DiskFingerprint() string {
 				fmt.Fprintln(&stamp, entry.Name(), info.Size(), info.ModTime().UnixNano())
 			}
 		}
+	}
+	if stamp.Len() > 0 { // a server without data also saves the member list in an election, but its disk stays empty
+		stamp.WriteString(ConfigVersion(o.DataDir))
 	}
 	return stamp.String()
 }

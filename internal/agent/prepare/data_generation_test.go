@@ -374,6 +374,22 @@ func TestInspectDiskReportsTheDataOnDisk(t *testing.T) {
 	}
 }
 
+// A server saves the member list that it receives in an election, even if it has no data.
+func TestNewMemberListChangesOnlyTheFingerprintOfADiskWithData(t *testing.T) {
+	t.Parallel()
+	for disk, want := range map[string]bool{"blank": false, "first": true} {
+		o := newGenerationFixture(t, scratch(t), generationCase{disk: disk, members: absent}).options()
+		before := o.DiskFingerprint()
+		list := filepath.Join(o.confDir(), "zoo.cfg.dynamic.900000000")
+		if err := errors.Join(os.MkdirAll(o.confDir(), 0o700), os.WriteFile(list, []byte(first+third), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		if changed := o.DiskFingerprint() != before; changed != want {
+			t.Errorf("%s disk: the fingerprint changed: %t, want %t", disk, changed, want)
+		}
+	}
+}
+
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
