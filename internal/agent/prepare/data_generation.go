@@ -244,7 +244,8 @@ func (o Options) DiskFingerprint() string {
 			}
 		}
 	}
-	if stamp.Len() > 0 { // a server without data also saves the member list in an election, but its disk stays empty
+	// The report of an empty disk does not depend on the server list, which an election can change.
+	if stamp.Len() > 0 {
 		stamp.WriteString(ConfigVersion(o.DataDir))
 	}
 	return stamp.String()

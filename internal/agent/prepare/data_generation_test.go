@@ -374,8 +374,8 @@ func TestInspectDiskReportsTheDataOnDisk(t *testing.T) {
 	}
 }
 
-// A server saves the member list that it receives in an election, even if it has no data.
-func TestNewMemberListChangesOnlyTheFingerprintOfADiskWithData(t *testing.T) {
+// A server saves the server list that it receives in an election, even if it has no data.
+func TestNewServerListChangesFingerprintOnlyIfDiskHasData(t *testing.T) {
 	t.Parallel()
 	for disk, want := range map[string]bool{"blank": false, "first": true} {
 		o := newGenerationFixture(t, scratch(t), generationCase{disk: disk, members: absent}).options()
