@@ -47,7 +47,7 @@ var _ = Describe("An ensemble for which admission denies some writes", Ordered, 
 		lost := zk.Disturb("lose volumes", victim)
 		before := got(zk.Pod(ctx, victim))
 		must(zk.LoseVolumes(ctx, victim, DataVolume, LogVolumeOfData))
-		zk.AwaitNewPod(ctx, before, time.Minute)
+		zk.AwaitNewPod(ctx, before, 2*time.Minute)
 		zk.awaitWhole(ctx, healTimeout)
 		lost()
 

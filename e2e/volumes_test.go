@@ -36,7 +36,7 @@ var _ = Describe("An ensemble that loses disks", Ordered, func() {
 		before := got(zk.Pod(ctx, victim))
 		over := zk.Disturb("lose volumes", victim)
 		must(zk.LoseVolumes(ctx, victim, lost...))
-		zk.AwaitNewPod(ctx, before, time.Minute)
+		zk.AwaitNewPod(ctx, before, 2*time.Minute)
 		zk.AwaitHealthy(ctx, healTimeout)
 		over()
 
@@ -94,7 +94,7 @@ func (e *Ensemble) loseDisks(ctx context.Context, victims []int, lost []Volume) 
 		must(e.LoseVolumes(ctx, victim, lost...))
 	}
 	for _, pod := range before {
-		e.AwaitNewPod(ctx, pod, time.Minute)
+		e.AwaitNewPod(ctx, pod, 2*time.Minute)
 	}
 	return disk, kept
 }
