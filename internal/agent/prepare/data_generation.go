@@ -230,17 +230,23 @@ func (o Options) survey() (*agentapi.Disk, error) {
 	return disk, err
 }
 
-// DiskFingerprint changes whenever the files that [Options.InspectDisk] reads do.
+// DiskFingerprint changes whenever the files that [Options.InspectDisk] reads do, or an error in listing them starts or ends.
 func (o Options) DiskFingerprint() string {
 	var stamp strings.Builder
 	for _, volume := range o.volumes() {
-		entries, _ := os.ReadDir(filepath.Join(volume, dataVersion)) // Survey reports the error
-		for _, entry := range entries {
-			if _, ours := zkfiles.ParseName(entry.Name()); !ours {
+		folder := filepath.Join(volume, dataVersion)
+		names, err := namesIn(folder)
+		if err != nil {
+			fmt.Fprintln(&stamp, err)
+		}
+		for _, name := range names {
+			if _, ours := zkfiles.ParseName(name); !ours {
 				continue // the epoch files change in every election
 			}
-			if info, err := entry.Info(); err == nil {
-				fmt.Fprintln(&stamp, entry.Name(), info.Size(), info.ModTime().UnixNano())
+			if info, err := os.Lstat(filepath.Join(folder, name)); err != nil {
+				fmt.Fprintln(&stamp, err)
+			} else {
+				fmt.Fprintln(&stamp, name, info.Size(), info.ModTime().UnixNano())
 			}
 		}
 	}

@@ -390,6 +390,26 @@ func TestNewServerListChangesFingerprintOnlyIfDiskHasData(t *testing.T) {
 	}
 }
 
+// A disk that cannot be listed may have data, so the report that it is empty must not be reused.
+func TestListingErrorChangesFingerprintOfEmptyDisk(t *testing.T) {
+	t.Parallel()
+	o := newGenerationFixture(t, scratch(t), generationCase{disk: "blank", members: absent}).options()
+	folder, empty := filepath.Join(o.DataDir, dataVersion), o.DiskFingerprint()
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if got := o.DiskFingerprint(); got != empty {
+		t.Errorf("an empty folder has the fingerprint %q, want that of a missing one, %q", got, empty)
+	}
+	// Permissions would not stop a test that runs as root.
+	if err := errors.Join(os.Remove(folder), os.WriteFile(folder, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if disk := o.InspectDisk(); disk.Problem == "" || o.DiskFingerprint() == empty {
+		t.Errorf("the folder cannot be listed: the report is %+v and the fingerprint %q, want a problem and a new fingerprint", disk, o.DiskFingerprint())
+	}
+}
+
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
